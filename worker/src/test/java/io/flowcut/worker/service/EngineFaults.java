@@ -10,12 +10,16 @@ import java.lang.instrument.Instrumentation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.ProtectionDomain;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
@@ -67,7 +71,13 @@ public final class EngineFaults {
         }
     }
 
+    /** A worker reports its progress every two seconds, which are then four steps. */
+    private static final Duration SLOW_TRAINING_STEP = Duration.ofMillis(500);
+
+    private static final String SLOW_TRAINING = "slow-training";
+
     private static File ordered;
+    private static long lastStepEnded;
     private static volatile Fault lasting;
 
     private final Path folder;
@@ -78,9 +88,24 @@ public final class EngineFaults {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
         manifest.getMainAttributes().putValue("Premain-Class", EngineFaults.class.getName());
+        // A release does not have the tests on its class path.
+        manifest.getMainAttributes()
+                .putValue("Class-Path", locations(EngineFaults.class, ClassReader.class, StringUtils.class));
         Path jar = below.resolve("agent.jar");
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
         cluster.with("JAVA_TOOL_OPTIONS", "-javaagent:" + jar + "=" + folder);
+    }
+
+    private static String locations(Class<?>... classes) {
+        return Stream.of(classes)
+                .map(type ->
+                        type.getProtectionDomain().getCodeSource().getLocation().toString())
+                .collect(Collectors.joining(" "));
+    }
+
+    /** A fast CPU ends a short training before a test has seen its progress, and so before the test can interrupt it. */
+    void slowDownTraining() throws IOException {
+        Files.createFile(folder.resolveSibling(SLOW_TRAINING));
     }
 
     void order(Site site, Fault... faults) throws IOException {
@@ -107,6 +132,8 @@ public final class EngineFaults {
                         callOnReturn(code, "forwardInternal", "inOnnxRuntime", "()V");
                     case "io/flowcut/activities/models/runtime/DeviceWatch" ->
                         callOnReturn(code, "patienceSeconds", "patience", "(I)I");
+                    case "io/flowcut/activities/training/session/DjlTrainingSession" ->
+                        callOnReturn(code, "advance", "afterTrainingStep", "()V");
                     default -> null;
                 };
             }
@@ -142,6 +169,13 @@ public final class EngineFaults {
 
     public static int patience(int seconds) {
         return lasting == Fault.HANG ? 1 : seconds;
+    }
+
+    public static synchronized void afterTrainingStep() throws InterruptedException {
+        if (lastStepEnded != 0 && Files.exists(ordered.toPath().resolveSibling(SLOW_TRAINING))) {
+            TimeUnit.NANOSECONDS.sleep(lastStepEnded + SLOW_TRAINING_STEP.toNanos() - System.nanoTime());
+        }
+        lastStepEnded = System.nanoTime();
     }
 
     public static void inPyTorch() {

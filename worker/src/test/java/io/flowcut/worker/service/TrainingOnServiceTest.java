@@ -122,6 +122,7 @@ class TrainingOnServiceTest {
                 Cluster cluster = new Cluster(server, folder)) {
             WorkflowClient client = server.client();
             EngineFaults faults = new EngineFaults(cluster, folder);
+            faults.slowDownTraining();
             cluster.with("FLOWCUT_WORKER_GRACE_PERIOD", "13");
             cluster.beginWorker();
             cluster.beginWorker();
@@ -190,6 +191,7 @@ class TrainingOnServiceTest {
         }
         try (RealTemporal server = RealTemporal.start(folder);
                 Cluster cluster = new Cluster(server, folder)) {
+            new EngineFaults(cluster, folder).slowDownTraining();
             List<String> train =
                     with(List.of("train", "--data", data, "--out", cluster.out().toString()));
             String id;

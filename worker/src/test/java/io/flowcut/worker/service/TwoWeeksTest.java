@@ -118,12 +118,14 @@ class TwoWeeksTest {
 
     @Test
     void theSecondWeeksModelWinsAndPredictsAlthoughVideosHaveExpiredAndItsWorkerWasKilled() throws Exception {
-        RealMlflow mlflow = RealMlflow.shared();
-        try (RealTemporal server = RealTemporal.start(folder);
+        // A server of its own, since a shared one still has the champion when the test is run again.
+        try (RealMlflow mlflow = RealMlflow.start(Files.createDirectory(folder.resolve("mlflow")));
+                RealTemporal server = RealTemporal.start(folder);
                 Cluster cluster = new Cluster(server, folder)
                         .with("MLFLOW_TRACKING_URI", mlflow.uri())
                         .with("MLFLOW_EXPERIMENT_NAME", "two weeks")) {
             client = server.client();
+            new EngineFaults(cluster, folder).slowDownTraining();
             ProgramProcess worker = cluster.worker();
 
             label(1, 0, 1, 2, 3);
