@@ -38,7 +38,6 @@ import io.flowcut.activities.propose.prompts.PromptSheet;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.RequestedMethod;
-import io.flowcut.workflows.released.ReleasedWorkflows;
 import io.flowcut.workflows.upgrade.PlanVersion;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -334,15 +333,6 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.flowcut.worker.jobs.client", "io.flowcut.worker.cli");
-
-    /** Their workflows are registered and recognised, and nothing else is built on them. */
-    @ArchTest
-    static final ArchRule releasedWorkflowsAreKnownOnlyByTheirList = noClasses()
-            .that()
-            .resideOutsideOfPackage("io.flowcut.workflows.released")
-            .should()
-            .dependOnClassesThat(
-                    resideInAPackage("io.flowcut.workflows.released").and(not(equivalentTo(ReleasedWorkflows.class))));
 
     /** Training stands on top of labelling: it reads what labelling wrote. */
     @ArchTest

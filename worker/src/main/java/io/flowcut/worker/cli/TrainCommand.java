@@ -93,7 +93,7 @@ final class TrainCommand extends BaseCommand {
         ConfigLoader.Given ofUser =
                 config.read(environment(), rounds == null ? List.of() : List.of("rounds.count=" + rounds));
         FlowCutConfig given = config.load(ofUser, preset.settings());
-        FlowCutConfig released = ofUser.on(preset.settingsOfFirstRecipe());
+
         given.training().checkSizes();
         JobOutput.of(out).checkStart(given.training().network());
         FlowCutConfig settings =
@@ -106,7 +106,6 @@ final class TrainCommand extends BaseCommand {
                 data,
                 name == null ? folderName : name,
                 model,
-                released.training().loop(),
                 ofUser.settings().keySet(),
                 new RegisteredModels(environment()));
         tracking().artifactTrouble().ifPresent(this::note);

@@ -154,12 +154,5 @@ public enum Preset {
             settings.values().removeIf(USUAL::equals);
             return settings;
         }
-
-        /** What this preset meant up to release 0.5.0. */
-        public Map<String, Object> settingsOfFirstRecipe() {
-            Map<String, Object> settings = settings();
-            settings.put(RECIPE, 0);
-            return settings;
-        }
     }
 }

@@ -1,7 +1,6 @@
 package io.flowcut.worker.output;
 
 import io.flowcut.worker.experiments.JobRun;
-import io.flowcut.workflows.released.ReleasedWorkflows;
 import java.util.stream.Stream;
 
 /** Kinds of jobs, by the types of their workflows. */
@@ -23,9 +22,9 @@ public enum JobKind {
     }
 
     public static JobKind of(String workflowType) {
-        String type = ReleasedWorkflows.SUCCESSORS.getOrDefault(workflowType, workflowType);
+
         return Stream.of(values())
-                .filter(kind -> type.equals(kind.workflow))
+                .filter(kind -> workflowType.equals(kind.workflow))
                 .findFirst()
                 .orElse(ASSEMBLING);
     }

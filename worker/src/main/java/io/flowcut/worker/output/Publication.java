@@ -106,7 +106,6 @@ public final class Publication {
     private OutputSummary publishStaged() {
         OutputSnapshot base = writer.snapshot();
         Staging staging = staging();
-        Optional<StagedAssembly> assembly = StagedAssembly.find(files, staging.place());
         if (staging.content().labelFile().isEmpty()
                 && base.findSummary()
                         .filter(run ->
@@ -116,22 +115,19 @@ public final class Publication {
             staging.delete();
             return SummaryReader.read(files, root).orElseThrow();
         }
-        if (assembly.isPresent() && isStale(assembly.get(), base)) {
+        StagedAssembly assembly = StagedAssembly.find(files, staging.place())
+                .orElseThrow(() -> FlowCutException.lost(root, "the staged labels of the job are missing", null));
+        if (isStale(assembly, base)) {
             LOG.info("{} has changed since the job read it, so the labels are assembled again", root);
             AssembleRequest again =
-                    new AssembleRequest(request.name(), assembly.get().ofTheJob(), request.config(), request.output());
-            assembly = Optional.of(
-                    new JobAssembly(store, FrameNames.stored(store), files, again, writer.progress()).stageOn(base));
+                    new AssembleRequest(request.name(), assembly.ofTheJob(), request.config(), request.output());
+            assembly = new JobAssembly(store, FrameNames.stored(store), files, again, writer.progress()).stageOn(base);
             staging.lookAgain();
-        } else if (assembly.isEmpty()
-                && staging.content().labelFile().isPresent()
-                && staging.changes()
-                        .filter(changes -> !changes.base().equals(base.digest()))
-                        .isPresent()) {
-            // A worker of 0.7.0 has assembled them, and has not said from what. So the job begins again.
-            throw FlowCutException.lost(root, "its labels have changed while the job was adding to them", null);
         }
-        return publish(base, staging, assembly);
+        DatasetResult made = assembly.result();
+        DatasetResult result =
+                made.with(made.outcomes(), made.digest(), labels.result().stats(), made.classes());
+        return publish(base, staging, result, assembly.manifest());
     }
 
     private boolean isStale(StagedAssembly assembly, OutputSnapshot base) {
@@ -161,23 +157,14 @@ public final class Publication {
                 .isPresent()) {
             return Optional.empty();
         }
-        Staging staging = staging();
-        return Optional.of(publish(base, staging, StagedAssembly.find(files, staging.place())));
+        OutputManifest manifest = manifestInStore(labels.result())
+                .orElseThrow(() -> FlowCutException.lost(root, "the store does not know the labels of the job", null));
+        return Optional.of(publish(base, staging(), labels.result(), manifest));
     }
 
-    private OutputSummary publish(OutputSnapshot base, Staging staging, Optional<StagedAssembly> assembly) {
+    private OutputSummary publish(OutputSnapshot base, Staging staging, DatasetResult result, OutputManifest manifest) {
         LabelDigests digests = staging.digests(writer.progress());
-        // An older worker may have assembled them after a newer one.
-        Optional<StagedAssembly> staged =
-                assembly.filter(one -> one.result().digest().equals(digests.together()));
-        DatasetResult result = staged.map(StagedAssembly::result)
-                .map(one ->
-                        one.with(one.outcomes(), one.digest(), labels.result().stats(), one.classes()))
-                .orElse(labels.result());
         requireResult(digests, result);
-        OutputManifest manifest = staged.map(StagedAssembly::manifest)
-                .or(() -> manifestInStore(result))
-                .orElseThrow(() -> FlowCutException.lost(root, "the store does not know the labels of the job", null));
         List<Warning> ofArena = new KeptArena(files, root)
                 .stage(request.config(), new Outcomes(store).labelled(result.outcomes()), staging);
         SummaryFacts facts = SummaryFacts.ofJob(labels.opened(), output, Instant.now());
@@ -219,17 +206,6 @@ public final class Publication {
             marks.put(OutputNames.STORE_ABOVE, "");
         }
         return marks;
-    }
-
-    /**
-     * Writes run.json and the report for a job that a command of 0.5.0 or earlier has submitted, whose workers wrote straight to the folder.
-     *
-     * @param ended when the job has ended
-     */
-    public static OutputSummary inPlace(Output output, StagedLabels labels, Instant ended, StepProgress progress) {
-        try (OutputWriter writer = output.writeAsOwner(progress)) {
-            return new Publication(writer, labels).describe(writer.stage(), labels.result(), Optional.empty(), ended);
-        }
     }
 
     /**

@@ -6,7 +6,6 @@ import io.flowcut.worker.config.WorkerConfig;
 import io.flowcut.worker.observability.AroundActivities;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.released.ReleasedWorkflows;
 import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
 import io.flowcut.workflows.request.SelfTrainImpl;
@@ -169,7 +168,6 @@ final class QueueWorkers extends AroundActivities {
                         TrainModelImpl.class,
                         SelfTrainImpl.class,
                         TrackJobImpl.class);
-                ReleasedWorkflows.IMPLEMENTATIONS.forEach(worker::registerWorkflowImplementationTypes);
             }
         }
         if (polled.contains(WorkerQueue.GPU) || polled.contains(WorkerQueue.ONDEMAND)) {

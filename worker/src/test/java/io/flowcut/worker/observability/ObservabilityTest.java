@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.worker.config.MetricsConfig;
+import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.error.FlowCutException;
 import io.temporal.client.WorkflowClientOptions;
 import io.temporal.serviceclient.WorkflowServiceStubsOptions;
@@ -80,7 +81,9 @@ class ObservabilityTest {
     @Tag("slow")
     void everyDocumentedMetricIsExposedByARealRun() throws Exception {
         try (Observability observability = start()) {
-            assertThat(ObservedRun.label(folder, observability).videos()).isEqualTo(3);
+            assertThat(ObservedRun.label(folder, observability).counts())
+                    .extracting(Counts::videos, Counts::skippedVideos)
+                    .containsExactly(2, 1);
             // The metric of pauses appears with the first one.
             Runtime.getRuntime().gc();
             String text = await(

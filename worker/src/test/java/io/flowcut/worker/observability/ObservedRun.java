@@ -2,23 +2,27 @@ package io.flowcut.worker.observability;
 
 import io.flowcut.activities.base.storage.ArtifactSink;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
+import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
+import io.flowcut.worker.request.RequestPipeline;
 import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.dataset.DatasetRequest;
-import io.flowcut.workflows.dataset.DatasetResult;
-import io.flowcut.workflows.released.DatasetWorkflow;
-import io.flowcut.workflows.released.DatasetWorkflowImpl;
+import io.flowcut.workflows.request.LabelVideosImpl;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.video.VideoWorkflowImpl;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowClientOptions;
 import io.temporal.client.WorkflowOptions;
+import io.temporal.client.WorkflowStub;
 import io.temporal.common.interceptors.WorkerInterceptor;
 import io.temporal.serviceclient.WorkflowServiceStubs;
 import io.temporal.serviceclient.WorkflowServiceStubsOptions;
@@ -41,7 +45,7 @@ final class ObservedRun {
     private ObservedRun() {}
 
     /** Labels; everything is written below the folder. */
-    static DatasetResult label(Path folder, Observability observability) {
+    static LabelResult label(Path folder, Observability observability) {
         FlowCutConfig config =
                 new ConfigLoader(Map.of()).load(Optional.empty(), List.of("crf.iterations=2", "chunk.frames=4"));
         StorageOptions options =
@@ -49,7 +53,8 @@ final class ObservedRun {
         Storage storage = new Storage(options, observability.storage());
         ArtifactStore store = storage.artifacts();
         observability.requireStorage(options, store);
-        DatasetRequest request = request(folder, store, config);
+        Location out = Location.of(folder.resolve("out"));
+        DatasetRequest request = request(folder, out, store, config);
         try (TestServer.InProcessTestServer server = TestServer.createServer(true)) {
             WorkflowServiceStubs stubs = WorkflowServiceStubs.newServiceStubs(observability
                     .configure(WorkflowServiceStubsOptions.newBuilder()
@@ -65,20 +70,30 @@ final class ObservedRun {
                             .setWorkerInterceptors(
                                     observability.workerInterceptors().toArray(WorkerInterceptor[]::new))
                             .build());
-            try (Steps steps = new StandardPipeline(Map.of()).open(storage, config)) {
+            try (Steps steps = new RequestPipeline(new StandardPipeline(Map.of()), Map.of()).open(storage, config)) {
                 for (String queue : List.of(TaskQueues.CPU, TaskQueues.GPU, steps.hostQueue())) {
                     Worker worker = factory.newWorker(queue);
-                    worker.registerWorkflowImplementationTypes(DatasetWorkflowImpl.class, VideoWorkflowImpl.class);
+                    worker.registerWorkflowImplementationTypes(LabelVideosImpl.class, VideoWorkflowImpl.class);
                     worker.registerActivitiesImplementations(steps.activities().toArray());
                 }
                 factory.start();
-                return client.newWorkflowStub(
-                                DatasetWorkflow.class,
-                                WorkflowOptions.newBuilder()
-                                        .setTaskQueue(TaskQueues.CPU)
-                                        .setWorkflowId("observed")
-                                        .build())
-                        .labelDataset(request);
+                WorkflowStub job = client.newUntypedWorkflowStub(
+                        "LabelVideos",
+                        WorkflowOptions.newBuilder()
+                                .setTaskQueue(TaskQueues.CPU)
+                                .setWorkflowId("observed")
+                                .build());
+                // An opened request can name a video that is not there.
+                job.start(
+                        Map.of(),
+                        new OpenedLabels(
+                                request,
+                                out.uri(),
+                                "observed",
+                                System.currentTimeMillis(),
+                                /* untracked= */ true,
+                                List.of()));
+                return job.getResult(LabelResult.class);
             } finally {
                 factory.shutdown();
                 factory.awaitTermination(30, TimeUnit.SECONDS);
@@ -87,7 +102,7 @@ final class ObservedRun {
         }
     }
 
-    private static DatasetRequest request(Path folder, ArtifactStore store, FlowCutConfig config) {
+    private static DatasetRequest request(Path folder, Location out, ArtifactStore store, FlowCutConfig config) {
         try (ArtifactSink sink = store.create("application/jsonl")) {
             StringBuilder lines = new StringBuilder();
             // They differ: a copy that came second would find its chunks in the store, and run no step.
@@ -104,7 +119,7 @@ final class ObservedRun {
                     sink.commit(),
                     3,
                     config.pipeline(),
-                    folder.resolve("out").toUri().toString(),
+                    StagingFolder.in(out, /* masksInPlace= */ false).uri(),
                     false,
                     Optional.empty(),
                     false);

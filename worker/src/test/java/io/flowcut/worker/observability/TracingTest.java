@@ -98,8 +98,8 @@ class TracingTest {
         assertThat(spans)
                 .extracting(Span::name)
                 .contains(
-                        "StartWorkflow:DatasetWorkflow",
-                        "RunWorkflow:DatasetWorkflow",
+                        "StartWorkflow:LabelVideos",
+                        "RunWorkflow:LabelVideos",
                         "RunWorkflow:VideoWorkflow",
                         "RunActivity:Probe",
                         "RunActivity:EstimateFlow",
@@ -112,7 +112,7 @@ class TracingTest {
         List<ByteString> ids = spans.stream().map(Span::id).toList();
         assertThat(ids).doesNotHaveDuplicates();
         assertThat(spans)
-                .filteredOn(span -> !span.name().equals("StartWorkflow:DatasetWorkflow"))
+                .filteredOn(span -> !span.name().equals("StartWorkflow:LabelVideos"))
                 .allSatisfy(span -> assertThat(ids).contains(span.parent()));
         assertThat(services)
                 .isNotEmpty()

@@ -242,15 +242,10 @@ class PublishingFaultsTest {
     }
 
     @Test
-    void aJobThatAnOlderWorkerHasAssembledBeginsAgainIfTheLabelsChangeBeforeItPublishes() {
+    void aJobWhoseStagedAssemblyIsMissingBeginsAgainAndChangesNothing() {
         startOnADiskWithoutFaults();
         StagedLabels labels = stagedForAppending("packed");
         direct.delete(Location.of(labels.opened().request().output()).resolve("assembly.json"));
-        Location summary = out.resolve(OutputNames.SUMMARY);
-        String digest = StoredSummary.find(direct, out).orElseThrow().digests().dataset();
-        String edited =
-                new String(direct.read(summary).orElseThrow(), StandardCharsets.UTF_8).replace(digest, "0".repeat(64));
-        direct.write(summary, file -> file.write(edited.getBytes(StandardCharsets.UTF_8)));
         Map<String, String> before = published(files());
 
         assertThatThrownBy(() -> Publication.ofJob(labels, storage, CONFIG, done -> {}))

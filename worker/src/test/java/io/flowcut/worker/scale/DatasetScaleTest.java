@@ -12,9 +12,11 @@ import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
-import io.flowcut.workflows.released.DatasetWorkflow;
-import io.flowcut.workflows.released.DatasetWorkflowImpl;
+import io.flowcut.workflows.request.LabelVideosImpl;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.video.VideoWorkflow;
+import io.temporal.activity.DynamicActivity;
 import io.temporal.api.common.v1.Payload;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,21 +103,28 @@ class DatasetScaleTest {
                             .setDefaultDeadlockDetectionTimeout(
                                     Duration.ofMinutes(5).toMillis())
                             .build());
-            worker.registerWorkflowImplementationTypes(DatasetWorkflowImpl.class);
+            worker.registerWorkflowImplementationTypes(LabelVideosImpl.class);
             worker.registerWorkflowImplementationFactory(VideoWorkflow.class, videos::workflow);
-            worker.registerActivitiesImplementations(videos.activities());
+            CompletableFuture<DatasetResult> assembled = new CompletableFuture<>();
+            DynamicActivity publish = arguments -> {
+                assembled.complete(arguments.get(0, StagedLabels.class).result());
+                return null;
+            };
+            worker.registerActivitiesImplementations(videos.activities(), publish);
             environment.start();
             WorkflowClient client = environment.getWorkflowClient();
-            DatasetWorkflow workflow = client.newWorkflowStub(
-                    DatasetWorkflow.class,
+            WorkflowStub workflow = client.newUntypedWorkflowStub(
+                    "LabelVideos",
                     WorkflowOptions.newBuilder()
                             .setTaskQueue(TaskQueues.CPU)
                             .setWorkflowId("scale")
                             .build());
             long start = System.nanoTime();
-            String firstRun =
-                    WorkflowClient.start(workflow::labelDataset, request).getRunId();
-            DatasetResult result = WorkflowStub.fromTyped(workflow).getResult(DatasetResult.class);
+            OpenedLabels opened =
+                    new OpenedLabels(request, request.output(), "scale", 0, /* untracked= */ true, List.of());
+            String firstRun = workflow.start(Map.of(), opened).getRunId();
+            workflow.getResult(Object.class);
+            DatasetResult result = assembled.get();
             double seconds = (System.nanoTime() - start) * 1e-9;
 
             Largest largest = largest(client, firstRun);

@@ -132,7 +132,6 @@ class JobsTest {
             assertThat(cluster.result(job).exitCode()).isZero();
             Files.move(cluster.out(), moved);
             byte[] labels = Files.readAllBytes(moved.resolve("annotations.json"));
-            Files.delete(moved.resolve("run.json"));
 
             Cluster.Run gone = cluster.run("result", job);
             assertThat(gone.exitCode()).isEqualTo(1);

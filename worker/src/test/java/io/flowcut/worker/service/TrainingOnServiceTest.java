@@ -4,19 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.service.EngineFaults.Fault;
 import io.flowcut.worker.service.EngineFaults.Site;
 import io.flowcut.worker.service.ProgramProcess.Release;
-import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.WorkflowIds;
-import io.flowcut.workflows.config.TrainingConfig;
-import io.flowcut.workflows.released.TrainingWorkflow;
-import io.flowcut.workflows.training.TrainingRequest;
-import io.flowcut.workflows.training.TrainingResult;
+import io.flowcut.workflows.api.TrainResult;
 import io.temporal.api.workflow.v1.PendingActivityInfo;
 import io.temporal.client.WorkflowClient;
-import io.temporal.client.WorkflowOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,19 +58,6 @@ class TrainingOnServiceTest {
         List<String> all = new ArrayList<>(arguments);
         SETTINGS.forEach(setting -> all.addAll(List.of("--set", setting)));
         return all;
-    }
-
-    private TrainingRequest request(Path out) {
-        TrainingConfig config =
-                new ConfigLoader(Map.of()).load(Optional.empty(), SETTINGS).training();
-        return new TrainingRequest(
-                "t",
-                folder.resolve("data").toUri().toString(),
-                out.toUri() + "/",
-                config,
-                Optional.empty(),
-                false,
-                Optional.empty());
     }
 
     private static Optional<PendingActivityInfo> leg(WorkflowClient client, String id) {
@@ -129,15 +109,17 @@ class TrainingOnServiceTest {
             for (ProgramProcess worker : cluster.workers()) {
                 worker.await("worker ready");
             }
-            TrainingRequest request = request(cluster.out());
-            String id = WorkflowIds.training(request);
-            TrainingWorkflow training = client.newWorkflowStub(
-                    TrainingWorkflow.class,
-                    WorkflowOptions.newBuilder()
-                            .setTaskQueue(TaskQueues.CPU)
-                            .setWorkflowId(id)
-                            .build());
-            WorkflowClient.start(training::trainModel, request);
+            Cluster.Run submitted = cluster.run(with(List.of(
+                            "train",
+                            "--data",
+                            folder.resolve("data").toString(),
+                            "--out",
+                            cluster.out().toString(),
+                            "--detach",
+                            "--json"))
+                    .toArray(String[]::new));
+            assertThat(submitted.exitCode()).as(submitted.err()).isZero();
+            String id = JSON.readTree(submitted.lastLine()).get("job").asText();
 
             JsonNode status = awaitStep(cluster, id, 3);
             ProgramProcess killed = atWork(cluster, client, id);
@@ -159,8 +141,8 @@ class TrainingOnServiceTest {
 
             faults.order(Site.TRAINING, Fault.PASSING, Fault.OUT_OF_MEMORY, Fault.STICKY, Fault.HANG);
             cluster.keepTwoWorkers(id, () -> false);
-            TrainingResult result = client.newUntypedWorkflowStub(id).getResult(TrainingResult.class);
-            assertThat(result.bestRound().steps()).isEqualTo(40);
+            TrainResult result = client.newUntypedWorkflowStub(id).getResult(TrainResult.class);
+            assertThat(result.state()).isEqualTo("done");
             assertThat(faults.waiting()).isEmpty();
             assertThat(cluster.workersSaying("the device has failed")).hasSize(2);
             for (ProgramProcess broken : cluster.workersSaying("the device has failed")) {
@@ -186,7 +168,7 @@ class TrainingOnServiceTest {
         String data = folder.resolve("data").toString();
         List<String> plain = with(List.of(
                 "train", "--data", data, "--out", folder.resolve("plain").toString()));
-        try (ProgramProcess alone = ProgramProcess.released(Release.EARLIER_PLAN, folder, "alone", Map.of(), plain)) {
+        try (ProgramProcess alone = ProgramProcess.released(Release.LAST, folder, "alone", Map.of(), plain)) {
             assertThat(alone.waitFor(300)).as(alone::err).isZero();
         }
         try (RealTemporal server = RealTemporal.start(folder);
@@ -195,7 +177,7 @@ class TrainingOnServiceTest {
             List<String> train =
                     with(List.of("train", "--data", data, "--out", cluster.out().toString()));
             String id;
-            try (ProgramProcess released = cluster.beginByRelease(Release.EARLIER_PLAN, train)) {
+            try (ProgramProcess released = cluster.beginByRelease(Release.LAST, train)) {
                 while (server.client().listExecutions("").findAny().isEmpty()) {
                     assertThat(released.alive()).as(released::err).isTrue();
                     TimeUnit.MILLISECONDS.sleep(200);

@@ -14,7 +14,6 @@ import io.flowcut.worker.jobs.opening.Admission;
 import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.worker.jobs.temporal.Executions;
 import io.flowcut.worker.jobs.temporal.JobHistory;
-import io.flowcut.worker.jobs.temporal.ReleasedJobs;
 import io.flowcut.worker.jobs.tracking.RunUpdater;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.output.Output;
@@ -24,7 +23,6 @@ import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.worker.service.TemporalService;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.temporal.client.WorkflowExecutionDescription;
 import java.time.Instant;
@@ -60,7 +58,7 @@ record LabelDelivery(
         if (published.isEmpty()
                 && wanted.equals(written)
                 && present.filter(found -> isLater(found, labels)).isPresent()) {
-            if (present.get().appended() == null || ReleasedJobs.includes(run())) {
+            if (present.get().appended() == null) {
                 throw FlowCutException.badInput(written, "holds the labels of a later job");
             }
             listener.note(written + ": later jobs have added to it, and its run.json and report are theirs");
@@ -69,7 +67,7 @@ record LabelDelivery(
         }
         LocalProgress local = new LocalProgress(listener::note);
         OutputSummary summary =
-                published.orElseGet(() -> local.during("publishing", () -> complete(labels, wanted, local.progress())));
+                published.orElseGet(() -> local.during("publishing", () -> copy(labels, wanted, local.progress())));
         Optional<String> page = labels.opened().untracked()
                 ? Optional.empty()
                 : track(wanted, summary, published.isEmpty() || !wanted.equals(written));
@@ -84,13 +82,14 @@ record LabelDelivery(
         return Objects.requireNonNull(run().getCloseTime());
     }
 
-    /** Writes run.json and the report where the workers have not: into a copy, or for a job that a command of 0.5.0 or earlier submitted. */
-    private OutputSummary complete(StagedLabels labels, Location wanted, StepProgress progress) {
-        OpenedLabels opened = labels.opened();
-        Location written = Location.of(opened.output());
-        boolean inPlace = wanted.equals(written) || new JobOutput(wanted).isOf(files, id);
-        if (!new JobOutput(inPlace ? wanted : written).hasLabels(files)) {
+    /** Copies the labels of the job, and writes their run.json and their report beside them. */
+    private OutputSummary copy(StagedLabels labels, Location wanted, StepProgress progress) {
+        Location written = Location.of(labels.opened().output());
+        if (!new JobOutput(written).hasLabels(files)) {
             throw gone(written);
+        }
+        if (wanted.equals(written)) {
+            throw FlowCutException.badInput(written, "has no run.json of this job; submit the job again with --again");
         }
         try (Storage storage = new Storage(config.storage().shared());
                 Admission admission =
@@ -98,9 +97,7 @@ record LabelDelivery(
             Output output = new Output(config, wanted.toString(), storage);
             storage.check(wanted);
             admission.claim(id, JobKind.LABELLING);
-            if (inPlace) {
-                return Publication.inPlace(output, labels, ended(), progress);
-            }
+
             OutputSummary summary = Publication.copy(
                     new Output(config, written.toString(), storage), output, labels, ended(), progress);
             // An evaluation of the copy belongs to the job's run too.

@@ -7,7 +7,6 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.jobs.temporal.Executions;
 import io.flowcut.worker.jobs.temporal.JobHistory;
-import io.flowcut.worker.jobs.temporal.ReleasedJobs;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.output.SummaryReader;
 import io.flowcut.worker.service.TemporalService;
@@ -60,9 +59,7 @@ public record ResultReader(
 
     /** The public result has no rounds, so these are read from the history. */
     public TrainingResult trained() {
-        if (ReleasedJobs.includes(run())) {
-            return new ReleasedJobs(service.client()).trained(id);
-        }
+
         TrainResult result = as(TrainResult.class);
         List<RoundResult> rounds = history().model().rounds();
         return new TrainingResult(

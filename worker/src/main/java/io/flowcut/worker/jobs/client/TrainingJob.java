@@ -5,13 +5,11 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.jobs.inputs.Places;
 import io.flowcut.worker.jobs.opening.TrainingOpener;
-import io.flowcut.worker.jobs.temporal.ReleasedJobs;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.TrainRequest;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
-import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.training.TrainingResult;
 import io.temporal.client.WorkflowOptions;
@@ -24,16 +22,10 @@ import java.util.Set;
  * Trains a model on an assembled dataset.
  *
  * @param model name in MLflow's registry that the model becomes a version of; empty: it is not registered
- * @param releasedLoop what the same command meant in release 0.5.0
  * @param givenKeys the settings that the user has given
  */
 public record TrainingJob(
-        String dataset,
-        String name,
-        Optional<String> model,
-        TrainingLoopConfig releasedLoop,
-        Set<String> givenKeys,
-        RegisteredModels registry)
+        String dataset, String name, Optional<String> model, Set<String> givenKeys, RegisteredModels registry)
         implements Job<TrainingResult> {
     @Override
     public Submission<TrainingResult> submission(JobSession session) {
@@ -60,10 +52,6 @@ public record TrainingJob(
         TrainingOpener opener = new TrainingOpener(
                 name, uri, session.output(), model, session.preparation().attributes());
         TrainingConfig config = session.config().training();
-        TrainingRequest released = opener.request(Settings.with(config, Map.of("loop", releasedLoop)));
-        if (session.service().durable() && new ReleasedJobs(session.service().client()).isRunning(released)) {
-            return released;
-        }
         return opener.read(config, givenKeys, registry, session.storage()).open();
     }
 }

@@ -113,13 +113,9 @@ public record JobOutput(Location place) {
                 .isPresent();
     }
 
-    String owner(FileSystem files) {
-        return read(files, OutputNames.JOB).strip();
-    }
-
     /** Workers of earlier releases change the owner, and leave the aliases of the one before. */
     private List<String> owners(FileSystem files) {
-        String owner = owner(files);
+        String owner = read(files, OutputNames.JOB).strip();
         List<String> all = read(files, OutputNames.JOB_ALIASES).lines().toList();
         return all.indexOf(owner) == 0 ? all : List.of(owner);
     }

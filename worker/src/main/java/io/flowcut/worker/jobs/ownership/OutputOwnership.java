@@ -9,7 +9,6 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.worker.jobs.temporal.Executions;
 import io.flowcut.worker.jobs.temporal.JobEnd;
-import io.flowcut.worker.jobs.temporal.ReleasedJobs;
 import io.flowcut.worker.output.Claim;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.service.EmbeddedService;
@@ -125,8 +124,7 @@ public final class OutputOwnership implements AutoCloseable {
             Optional<Taken> taken = rivals.values().stream()
                     .filter(Taken.class::isInstance)
                     .map(Taken.class::cast)
-                    .findFirst()
-                    .or(this::byReleasedJob);
+                    .findFirst();
             if (taken.isEmpty()) {
                 long period = Claim.PROCESS_LEASE.toSeconds() / 3;
                 Future<?> unused = renewal.scheduleWithFixedDelay(this::renew, period, period, TimeUnit.SECONDS);
@@ -304,18 +302,6 @@ public final class OutputOwnership implements AutoCloseable {
                 submits || !alive,
                 Optional.empty(),
                 Optional.of(other.job()).filter(job -> here && !submits));
-    }
-
-    /** The commands of 0.5.0 and earlier wrote no claim, but the id of a submitted labelling. */
-    private Optional<Taken> byReleasedJob() {
-        return Optional.of(new JobOutput(folder))
-                .filter(any -> !owner.service().isEmpty())
-                .map(output -> output.owner(files))
-                .filter(job -> !job.isEmpty())
-                .flatMap(new ReleasedJobs(client)::runningLabelling)
-                .map(this::judgeRun)
-                .filter(Taken.class::isInstance)
-                .map(Taken.class::cast);
     }
 
     private Optional<WorkflowExecutionDescription> running(String job) {

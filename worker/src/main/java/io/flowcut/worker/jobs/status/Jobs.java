@@ -1,7 +1,6 @@
 package io.flowcut.worker.jobs.status;
 
 import io.flowcut.worker.jobs.temporal.Executions;
-import io.flowcut.worker.jobs.temporal.ReleasedJobs;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.error.ErrorType;
@@ -66,8 +65,8 @@ public final class Jobs {
     }
 
     private List<String> ids(int most) {
-        String query = Stream.concat(
-                        Stream.of(JobKind.values()).map(kind -> kind.workflow), ReleasedJobs.workflowTypes())
+        String query = Stream.of(JobKind.values())
+                .map(kind -> kind.workflow)
                 .collect(Collectors.joining("' OR WorkflowType = '", "WorkflowType = '", "'"));
         try (Stream<WorkflowExecutionMetadata> listed = client.listExecutions(query)) {
             return listed.filter(execution -> !executions.isStage(execution))

@@ -15,7 +15,6 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.api.AssembleDataset;
 import io.flowcut.workflows.api.LabelResult;
-import io.flowcut.workflows.api.LabelVideos;
 import io.flowcut.workflows.api.SelfTrain;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainModel;
@@ -34,13 +33,11 @@ import io.flowcut.workflows.training.TrainingActivities.LegHeartbeat;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.TrainingProgress;
 import io.flowcut.workflows.training.Validation;
-import io.flowcut.workflows.video.VideoPlan;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.grpc.StatusRuntimeException;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowException;
 import io.temporal.client.WorkflowExecutionDescription;
-import io.temporal.client.WorkflowQueryException;
 import io.temporal.common.converter.DataConverterException;
 import java.time.Duration;
 import java.time.Instant;
@@ -202,14 +199,7 @@ public final class StatusReader {
     }
 
     private LabellingOverview overview() {
-        try {
-            return query(
-                    () -> client.newUntypedWorkflowStub(id).query(LabellingOverview.QUERY, LabellingOverview.class));
-        } catch (WorkflowQueryException e) {
-            // A worker of an earlier release has answered, or the job is of one.
-            queries += 3;
-            return LabellingOverview.of(client.newWorkflowStub(LabelVideos.class, id));
-        }
+        return query(() -> client.newUntypedWorkflowStub(id).query(LabellingOverview.QUERY, LabellingOverview.class));
     }
 
     private JobStatus labelling() {
@@ -289,7 +279,12 @@ public final class StatusReader {
             // The job writes the masks of a video whose own workflow has ended.
             String stage = part.state().equals("done") ? "export" : part.stage();
             return new InWork(
-                    video.videoId(), part.state(), stage, frames, part.totalFrames(), withPlan ? plan(workflow) : null);
+                    video.videoId(),
+                    part.state(),
+                    stage,
+                    frames,
+                    part.totalFrames(),
+                    withPlan ? query(workflow::plan).orElse(null) : null);
         } catch (WorkflowException | StatusRuntimeException e) {
             // It has not started yet, or has just ended.
             return unknown(video);
@@ -298,15 +293,6 @@ public final class StatusReader {
 
     private static InWork unknown(RunningVideo video) {
         return new InWork(video.videoId(), "running", "", 0, 0, null);
-    }
-
-    private @Nullable VideoPlan plan(VideoWorkflow video) {
-        try {
-            return query(video::plan).orElse(null);
-        } catch (WorkflowQueryException e) {
-            // A worker of a release without plans has answered.
-            return null;
-        }
     }
 
     /** What the search for objects adds to the frames that are done: it is half of what is left, and only its heartbeats tell of it. */

@@ -82,14 +82,7 @@ public record JobHistory(WorkflowClient client, WorkflowExecutionDescription run
 
     /** What a labelling job that is done has labelled. */
     public StagedLabels labels() {
-        return ReleasedJobs.includes(run)
-                ? new ReleasedJobs(client).labels(run)
-                : argumentOf("PublishLabels", StagedLabels.class);
-    }
-
-    /** The first argument of the workflow. */
-    <T> T request(Class<T> type) {
-        return read(start().getInput(), 0, type);
+        return argumentOf("PublishLabels", StagedLabels.class);
     }
 
     /** What a training that is done has trained. */
