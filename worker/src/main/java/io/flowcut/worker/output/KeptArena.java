@@ -1,9 +1,12 @@
 package io.flowcut.worker.output;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.video.arena.Arena;
 import io.flowcut.activities.video.arena.ArenaFile;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -15,6 +18,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Gives an output the arena that its videos were labelled with, for its review and its tables. In a collection, each video keeps the arena of its own job. What a person
@@ -45,7 +50,12 @@ public record KeptArena(FileSystem files, Location root) {
         Optional<byte[]> earlier = files.read(own);
         Optional<VideoResult> firstKept =
                 Streams.stream(videos).filter(video -> video.kept().isPresent()).findFirst();
-        if (earlier.isEmpty() && firstKept.isEmpty()) {
+        List<String> copies = copies();
+        if (firstKept.isEmpty() && earlier.map(Sha256::of).map(copies::contains).orElse(true)) {
+            String digests = Streams.concat(copies.stream(), Stream.of(Sha256.of(content.get())))
+                    .distinct()
+                    .collect(Collectors.joining("\n"));
+            files.write(root.resolve(OutputNames.COPIED_ARENAS), out -> out.write(digests.getBytes(UTF_8)));
             files.copy(given, staged);
             return List.of();
         }
@@ -69,6 +79,13 @@ public record KeptArena(FileSystem files, Location root) {
             return List.of(Warning.ofOutput(
                     Warning.OTHER_ARENA, "the arena of the new videos is not kept: " + e.getMessage()));
         }
+    }
+
+    /** The digests of the files that jobs have copied into the output. An arena with one of them holds nobody's work, so a job may replace it. */
+    private List<String> copies() {
+        return files.read(root.resolve(OutputNames.COPIED_ARENAS)).stream()
+                .flatMap(bytes -> new String(bytes, UTF_8).lines())
+                .toList();
     }
 
     /**

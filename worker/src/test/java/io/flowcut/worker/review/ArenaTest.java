@@ -121,6 +121,23 @@ class ArenaTest {
     }
 
     @Test
+    void aCorrectedArenaFileReplacesItsCopyInTheOutputUntilAPersonEditsTheCopy() throws Exception {
+        Path videos = writeClips(folder.resolve("videos"));
+        Path out = folder.resolve("out");
+        Path given = folder.resolve("given.yaml");
+        String[] label = {"label", videos.toString(), "--out=" + out, "--count=2", "--arena=" + given};
+        Files.writeString(given, "all: {scale: 1cm}");
+        succeed(label);
+        Files.writeString(given, "all: {scale: 1mm}");
+        succeed(label);
+        assertThat(column(tracks(out), "unit")).containsOnly("mm");
+
+        Path edited = Files.writeString(out.resolve("arena.yaml"), "all: {scale: 2mm}");
+        assertThat(succeed(label).out()).contains("and is kept");
+        assertThat(edited).hasContent("all: {scale: 2mm}");
+    }
+
+    @Test
     void aFileThatWasChangedOrDamagedIsNotWrittenOverAndItsFaultIsNamed() throws Exception {
         Path out = Reviewed.generate(folder.resolve("labels"), "128x96");
         Path file = out.resolve("arena.yaml");

@@ -65,6 +65,8 @@ public final class OutputNames {
     public static final String PROMPTS = OWN + "/prompts.json";
     /** The arena file of the last job that had one, as it was given. */
     public static final String GIVEN_ARENA = OWN + "/arena.yaml";
+    /** The SHA-256 of each arena file that a job has copied into the output, one a line. */
+    public static final String COPIED_ARENAS = OWN + "/copied-arenas";
 
     /** The journal of an import, a removal or a review in releases up to 0.7.0. */
     public static final String IMPORT = OWN + "/import.json";
