@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.video.Warning;
-import io.flowcut.workflows.video.WarningTexts;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -32,7 +31,7 @@ public record CollectionChanges(
     private static final int NAMED = 10;
 
     public CollectionChanges {
-        warningDetails = warningDetails == null ? WarningTexts.read(warnings) : List.copyOf(warningDetails);
+        warningDetails = List.copyOf(warningDetails);
     }
 
     public static CollectionChanges of(

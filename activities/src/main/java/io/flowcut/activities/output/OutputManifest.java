@@ -1,7 +1,8 @@
 package io.flowcut.activities.output;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Garbage;
@@ -51,12 +52,13 @@ public record OutputManifest(
     private static final Pattern STAGING = Pattern.compile("/" + Pattern.quote(OutputNames.STAGING) + "(/.*)?$");
 
     public OutputManifest {
-        // JSON of FlowCut 0.1.0 lacks it.
-        digest = digest == null ? "" : digest;
         references = List.copyOf(references);
-        // So does JSON up to 0.6.0.
-        changes = changes == null ? CollectionChanges.NONE : changes;
-        tracksByBatch = tracksByBatch == null ? Map.of() : tracksByBatch;
+    }
+
+    /** Stored with the manifest, because the garbage collection reads manifests without their outputs. */
+    @JsonProperty(OutputFormat.VERSION)
+    int formatVersion() {
+        return OutputFormat.CURRENT;
     }
 
     /** Where a run's outputs are published, when they are staged now. */
@@ -165,16 +167,16 @@ public record OutputManifest(
     /**
      * @param id its name in the store
      * @return empty when it is that of something else than a run into a folder, such as a training
-     * @throws FlowCutException of type Storage when it is none
+     * @throws FlowCutException of type Storage when it is none, and of type BadInput when its format is newer than this program
      */
     public static Optional<OutputManifest> read(String id, byte[] content) {
         try {
-            JsonNode node = Json.COMPACT.readTree(content);
-            if (!node.isObject()) {
+            if (!(Json.COMPACT.readTree(content) instanceof ObjectNode node)) {
                 throw new IOException("not a JSON object");
             }
             return node.has("output")
-                    ? Optional.of(Json.COMPACT.treeToValue(node, OutputManifest.class))
+                    ? Optional.of(
+                            OutputFormat.readManifest(node, node.get("output").asText()))
                     : Optional.empty();
         } catch (IOException e) {
             throw FlowCutException.storage("manifest " + id, "damaged: nothing is removed while it is there", e);

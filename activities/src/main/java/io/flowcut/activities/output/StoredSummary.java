@@ -3,11 +3,10 @@ package io.flowcut.activities.output;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.method.Provenance;
@@ -16,13 +15,12 @@ import io.flowcut.activities.video.input.LeftOutFiles;
 import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.Warning;
-import io.flowcut.workflows.video.WarningTexts;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -38,14 +36,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one reader of run.json, in the format of any release. Of every video one {@link SourceVideo} is held, some 200 bytes.
+ * What the readers of an output need from its run.json. It holds one {@link SourceVideo} of some 200 bytes for each video.
  *
  * @param labelledBy how the labels were made
  * @param startedAt when the last job started, ISO 8601 in UTC
  * @param appended null unless the last job has appended
  * @param classes null where tracks were not named
  * @param estimate from a review; null where there is none
- * @param promptsPath empty without prompts, and in releases up to 0.3.0
+ * @param promptsPath empty without prompts, or where the output does not record it
  * @param warningDetails the warnings as data
  */
 public record StoredSummary(
@@ -65,21 +63,19 @@ public record StoredSummary(
         List<String> warnings,
         List<Warning> warningDetails) {
     private static final Logger LOG = LoggerFactory.getLogger(StoredSummary.class);
-    private static final JsonMapper MAPPER = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
 
     public StoredSummary {
         require("labelledBy, digests, config or videos", labelledBy, digests, config, videos);
+        // JSON omits most of these fields when they are empty.
         name = name == null ? "" : name;
         startedAt = startedAt == null ? "" : startedAt;
         promptsPath = promptsPath == null ? "" : promptsPath;
         leftOut = leftOut == null ? List.of() : leftOut;
         warnings = warnings == null ? List.of() : warnings;
-        warningDetails = warningDetails == null ? WarningTexts.read(warnings) : warningDetails;
+        warningDetails = warningDetails == null ? List.of() : warningDetails;
     }
 
-    /** Jackson could refuse all missing values, but later formats have added some. */
+    /** Jackson can only refuse all missing values or none. */
     private static void require(String names, @Nullable Object... values) {
         if (Arrays.asList(values).contains(null)) {
             throw new IllegalArgumentException(names + " is missing");
@@ -127,7 +123,8 @@ public record StoredSummary(
             for (Map.Entry<String, JsonNode> section : sections.properties()) {
                 for (Map.Entry<String, JsonNode> key : section.getValue().properties()) {
                     values.put(
-                            section.getKey() + "." + key.getKey(), MAPPER.convertValue(key.getValue(), Object.class));
+                            section.getKey() + "." + key.getKey(),
+                            OutputFormat.MAPPER.convertValue(key.getValue(), Object.class));
                 }
             }
             return values;
@@ -138,8 +135,7 @@ public record StoredSummary(
      * @param uri where it lies now
      * @param digest SHA-256 of its content
      * @param shots the first frame of each shot
-     * @param footage null in formats 1 and 2, whose videos were labelled whole
-     * @param ignored as in {@link Coverage}; format 3 has none
+     * @param ignored as in {@link Coverage}
      * @param complete the frames in which a person says that no object is missing
      * @param origin null where it was labelled as the run says
      */
@@ -151,18 +147,24 @@ public record StoredSummary(
             @JsonProperty(required = true) int width,
             @JsonProperty(required = true) int height,
             List<Integer> shots,
-            @Nullable Footage footage,
+            Footage footage,
             @Nullable Rle ignored,
             List<FrameRange> complete,
             @Nullable RecordedOrigin origin,
             List<FrameRange> fixedCamera,
             List<Doubt> doubts) {
         public SourceVideo {
-            fixedCamera = fixedCamera == null ? List.of() : fixedCamera;
-            doubts = doubts == null ? List.of() : doubts;
             // JSON has it only where there are some.
             complete = complete == null ? List.of() : complete;
-            require("videoId, uri, digest or shots", videoId, uri, digest, shots);
+            require(
+                    "videoId, uri, digest, shots, footage, fixedCamera or doubts",
+                    videoId,
+                    uri,
+                    digest,
+                    shots,
+                    footage,
+                    fixedCamera,
+                    doubts);
         }
 
         /** One that was labelled as its run says. */
@@ -174,7 +176,7 @@ public record StoredSummary(
                 int width,
                 int height,
                 List<Integer> shots,
-                @Nullable Footage footage,
+                Footage footage,
                 @Nullable Rle ignored,
                 List<FrameRange> complete) {
             this(
@@ -182,25 +184,19 @@ public record StoredSummary(
                     List.of());
         }
 
-        /** What was looked at. Format 3 tells only the rectangle around a region, and not whether bars made it. */
+        /** The frames and pixels that were labelled. */
         public Coverage coverage() {
-            if (footage == null) {
-                return Coverage.all(frames);
-            }
-            Box region = footage.region();
-            boolean cropped = ignored == null && !footage.bars() && region.area() < (long) width * height;
-            Rle unseen = cropped ? Rle.ofBox(region, width, height).inverted() : ignored;
-            return new Coverage(footage.labelled(), unseen);
+            return new Coverage(footage.labelled(), ignored);
         }
 
         /** As in {@link Footage}. */
         public boolean sharesSide() {
-            return footage != null && footage.sharesSide();
+            return footage.sharesSide();
         }
 
         /** The mean number of frames that share their masks in slow motion; else 1. */
         public double stride() {
-            return footage == null ? 1 : footage.stride();
+            return footage.stride();
         }
 
         private SourceVideo at(String place) {
@@ -254,8 +250,12 @@ public record StoredSummary(
     }
 
     /** Reads a run.json that lies within another file. */
-    public static StoredSummary of(JsonNode summary) throws JsonProcessingException {
-        return MAPPER.treeToValue(summary, StoredSummary.class);
+    public static StoredSummary of(JsonNode summary) throws IOException {
+        return parse(new ByteArrayInputStream(Json.bytes(summary)), OutputNames.SUMMARY);
+    }
+
+    private static StoredSummary parse(InputStream in, Object source) throws IOException {
+        return OutputFormat.readSummary(in, source, StoredSummary.class, SourceVideo.class, Integer.MAX_VALUE);
     }
 
     public Map<String, SourceVideo> byId() {
@@ -273,12 +273,16 @@ public record StoredSummary(
         return new MovedVideos(folder, written);
     }
 
-    /** Like {@link #read}, with the videos where they were labelled; empty where the folder has no run.json of a labelling run. */
+    /**
+     * Like {@link #read}, with the videos where they were labelled; empty where the folder has no run.json of a labelling run.
+     *
+     * @throws FlowCutException of type BadInput when the format is newer than this program
+     */
     public static Optional<StoredSummary> find(FileSystem files, Location folder) {
         Location file = folder.resolve(OutputNames.SUMMARY);
         return files.open(file).flatMap(opened -> {
             try (InputStream in = opened) {
-                return Optional.ofNullable(MAPPER.readValue(in, StoredSummary.class));
+                return Optional.of(parse(in, file));
             } catch (JsonProcessingException e) {
                 LOG.warn("{} is not that of flowcut label, and says nothing about earlier videos", file);
                 return Optional.empty();
@@ -316,7 +320,7 @@ public record StoredSummary(
     /** Like {@link #read}, with the videos where they were labelled. */
     public static StoredSummary asRecorded(LabelFiles files, String folder) {
         try (InputStream in = files.open(folder, OutputNames.SUMMARY)) {
-            return MAPPER.readValue(in, StoredSummary.class);
+            return parse(in, Location.of(folder).resolve(OutputNames.SUMMARY));
         } catch (IOException e) {
             String cause = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
             String first = String.valueOf(cause).lines().findFirst().orElse("");

@@ -21,6 +21,7 @@ import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ class ConfirmedLabelsTest {
                 LabelOutput.WIDTH,
                 LabelOutput.HEIGHT,
                 List.of(0),
-                null,
+                Footage.plain(frames, LabelOutput.WIDTH, LabelOutput.HEIGHT),
                 null,
                 List.of(complete));
     }

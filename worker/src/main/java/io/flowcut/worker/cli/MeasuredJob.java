@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -12,7 +13,9 @@ import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoPlan;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,8 +35,9 @@ record MeasuredJob(Path file, JsonNode run) {
     static MeasuredJob read(Path place) {
         Path file = Files.isDirectory(place) ? place.resolve(OutputNames.SUMMARY) : place;
         MeasuredJob measured;
-        try {
-            measured = new MeasuredJob(file, Json.COMPACT.readTree(file.toFile()));
+        try (InputStream in = new FileInputStream(file.toFile())) {
+            measured = new MeasuredJob(
+                    file, OutputFormat.readSummary(in, file, JsonNode.class, JsonNode.class, Integer.MAX_VALUE));
         } catch (IOException e) {
             throw FlowCutException.badInput(file, "cannot be read: " + e.getMessage());
         }
@@ -110,8 +114,8 @@ record MeasuredJob(Path file, JsonNode run) {
     }
 
     /**
-     * The usage of a job whose videos are like those of the sample, each made longer or shorter by the same factor. It is empty for a run of a release
-     * that made no plans.
+     * The usage of a job whose videos are like those of the sample, each made longer or shorter by the same factor. It is empty where the sample
+     * does not record the plans of its videos.
      */
     Optional<JobUsage> usage(long frames, long videos) {
         List<JsonNode> sample = videos();

@@ -40,12 +40,17 @@ record Commit(String staging, List<String> masks, List<String> outdatedMasks, Ma
         }
     }
 
+    /** The folder that has the staged files. */
+    Location stagedIn(Location root) {
+        return below(root.resolve(OutputNames.STAGING), staging);
+    }
+
     /**
      * @param requireTurn throws when another writer may have taken over
      * @return false where it was carried out before
      */
     boolean carryOut(FileSystem files, Location root, StepProgress progress, Runnable requireTurn) {
-        Location place = below(root.resolve(OutputNames.STAGING), staging);
+        Location place = stagedIn(root);
         Staging.Staged staged = new Staging(files, root, place).content();
         Optional<FileSystem.Entry> summary = staged.file(OutputNames.SUMMARY);
         if (summary.isEmpty()) {

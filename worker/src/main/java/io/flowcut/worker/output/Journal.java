@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import java.io.IOException;
@@ -73,6 +74,7 @@ final class Journal implements AutoCloseable {
             if (mayBeAlive(left, seen.get().modified(), owner)) {
                 throw new FolderInUse(root);
             }
+            left.commit().ifPresent(entered -> OutputFormat.requireSupported(files, entered.stagedIn(root)));
             commit = left.commit();
             released = left.released();
         }

@@ -12,6 +12,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.output.GcRoots;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
@@ -87,13 +88,17 @@ public final class Output {
     /**
      * Opens the store of an output folder that has labels, and finishes the commit of a writer that was killed there.
      *
-     * @throws FlowCutException of type BadInput when a folder of this machine is no output of a labelling; nothing is made in it then
+     * @throws FlowCutException of type BadInput when a folder of this machine is not the output of a labelling job, or when the format is newer than this
+     *     program. Nothing is created in the folder then
      */
     public static Storage openStorage(FlowCutConfig config, String out) {
         Path folder = Location.of(out).path().orElse(null);
         Stream<String> signs = Stream.of(OutputNames.SUMMARY, OutputNames.IMPORT, OutputNames.PUBLISHING);
         if (folder != null && signs.map(folder::resolve).noneMatch(Files::isRegularFile)) {
             throw FlowCutException.badInput(out, "no run.json there; expected the output folder of flowcut label");
+        }
+        try (AnyFiles files = new AnyFiles(config.storage().options(""))) {
+            OutputFormat.requireSupported(files, root(out));
         }
         Storage storage = new Storage(store(config.storage(), out));
         new Output(config, out, storage).settle(StepProgress.UNSHOWN);

@@ -1,14 +1,9 @@
 package io.flowcut.worker.output;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.FileSystem;
-import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.DoubtRanking;
 import io.flowcut.worker.report.OutputSummary;
@@ -33,15 +28,8 @@ public final class SummaryReader {
     public static Optional<OutputSummary> read(FileSystem files, Location folder) {
         Location file = folder.resolve(OutputNames.SUMMARY);
         return files.open(file).map(opened -> {
-            try (InputStream in = opened;
-                    JsonParser parser = Json.COMPACT.createParser(in)) {
-                ObjectNode summary = Json.COMPACT.createObjectNode();
-                parser.nextToken();
-                for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
-                    boolean list = parser.nextToken() == JsonToken.START_ARRAY;
-                    summary.set(field, list && field.equals("videos") ? first(parser) : parser.readValueAsTree());
-                }
-                return Json.COMPACT.treeToValue(summary, OutputSummary.class);
+            try (InputStream in = opened) {
+                return OutputFormat.readSummary(in, file, OutputSummary.class, OutputSummary.Video.class, 1);
             } catch (IOException e) {
                 throw FlowCutException.badInput(file, "not that of flowcut label: " + e.getMessage());
             }
@@ -90,17 +78,5 @@ public final class SummaryReader {
                 /* leftOut= */ null,
                 List.of(),
                 Map.of());
-    }
-
-    private static JsonNode first(JsonParser list) throws IOException {
-        ArrayNode first = Json.COMPACT.createArrayNode();
-        while (list.nextToken() == JsonToken.START_OBJECT) {
-            if (first.isEmpty()) {
-                first.add(list.<JsonNode>readValueAsTree());
-            } else {
-                list.skipChildren();
-            }
-        }
-        return first;
     }
 }

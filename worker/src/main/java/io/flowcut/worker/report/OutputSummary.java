@@ -8,6 +8,7 @@ import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.activities.output.Estimate;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.RecordedOrigin;
 import io.flowcut.activities.video.input.LeftOutFiles;
 import io.flowcut.workflows.GpuUse;
@@ -53,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * @param failures the skipped videos, and the faulty rows of lists
  * @param duplicateRows the rows of lists that repeat an earlier one
  * @param leftOut the files, images and streams below the inputs that are in no video
- * @param warningDetails the warnings that are no doubts, each with its kind and its videos; null in the run.json of releases up to 0.7.0
+ * @param warningDetails the warnings that are no doubts, each with its kind and its videos; null where there are none
  * @param doubts the videos whose labels may be wrong; {@code warnings} ends with the same in words
  */
 @JsonInclude(Include.NON_NULL)
@@ -89,7 +90,7 @@ public record OutputSummary(
         Iterable<Video> videos,
         Map<String, Map<String, Object>> config) {
     /** Version of the layout that this program writes. */
-    public static final int FORMAT_VERSION = 1;
+    public static final int FORMAT_VERSION = OutputFormat.CURRENT;
 
     /** The row of {@code steps} for the time in which no step ran. */
     public static final String OTHER = "other";
@@ -100,8 +101,6 @@ public record OutputSummary(
         models = List.copyOf(models);
         steps = List.copyOf(steps);
         warnings = List.copyOf(warnings);
-        // The run.json of an older worker has none.
-        doubts = doubts == null ? DoubtRanking.NONE : doubts;
         failures = List.copyOf(failures);
         config = Collections.unmodifiableMap(new LinkedHashMap<>(config));
     }
@@ -177,7 +176,7 @@ public record OutputSummary(
      * @param uri where it was read from
      * @param digest SHA-256 of its content
      * @param origin how it was labelled; null where the run has not appended, and its own settings hold
-     * @param plan how it was labelled; null where a release without plans has taken part
+     * @param plan how it was labelled; null where the output does not record it
      * @param shots the first frame of each shot
      * @param fixedCamera the shots that background subtraction has labelled; the others have the method that {@code labelledBy} names
      * @param footage what is labelled of it, and what was detected
@@ -211,9 +210,9 @@ public record OutputSummary(
             List<Doubt> doubts,
             @Nullable RecordedOrigin origin) {
         public Video {
-            doubts = doubts == null ? List.of() : List.copyOf(doubts);
+            doubts = List.copyOf(doubts);
             shots = List.copyOf(shots);
-            fixedCamera = fixedCamera == null ? List.of() : fixedCamera;
+            fixedCamera = List.copyOf(fixedCamera);
             steps = List.copyOf(steps);
             warnings = List.copyOf(warnings);
         }

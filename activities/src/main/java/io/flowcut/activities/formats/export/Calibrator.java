@@ -89,8 +89,7 @@ record Calibrator(DatasetImages images, Optional<Double> frameRate, Optional<Sca
     }
 
     private Stated withoutArtifacts(SourceVideo source) {
-        Footage footage = Optional.ofNullable(source.footage())
-                .orElseGet(() -> Footage.plain(source.frames(), source.width(), source.height()));
+        Footage footage = source.footage();
         double interval = footage.frameInterval();
         Stated inSummary =
                 new Stated(interval > 0 ? FrameClock.USUAL.at(1 / interval) : FrameClock.USUAL, footage.pixelSize());

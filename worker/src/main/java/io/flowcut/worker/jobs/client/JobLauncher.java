@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.runtime.DeviceWatch;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.jobs.opening.Admission;
@@ -94,6 +95,10 @@ public record JobLauncher(Supplier<TemporalService> services, RunTracking tracki
         LocalProgress local = new LocalProgress(listener::note);
         JobOutput output = new JobOutput(Output.root(out));
         AtomicReference<@Nullable String> diskFull = new AtomicReference<>();
+        if (output.place().path().isPresent()) {
+            // The admission checks this too, but only after the log in the folder has been opened.
+            OutputFormat.requireSupported(DiskFiles.FAST, output.place());
+        }
         Path own = Output.localFolder(job.folder(out), config.storage()).resolve(OutputNames.OWN);
         // The log in a folder that is taken is that of its owner.
         boolean free = isFree(output);

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.KeptInputs;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
@@ -98,9 +99,10 @@ public final class Admission implements AutoCloseable {
         return opened;
     }
 
-    /** @throws FlowCutException that names a permission which the job would lack in its store or its output folder */
+    /** @throws FlowCutException when the job would lack a permission in its store or its output folder, or that folder has a newer format */
     public void checkAccess() {
         storage.check(folder);
+        OutputFormat.requireSupported(storage.files(), folder);
         storage.artifacts()
                 .together(
                         () -> AccessCheck.ofStore(storage.artifacts()),
