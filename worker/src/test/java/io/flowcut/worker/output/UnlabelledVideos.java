@@ -80,7 +80,7 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
                 new LabelRequest(List.of(inputs.toString()), out.uri(), Map.of(), Optional.empty(), !append, append);
         OpenedLabels opened = new LabellingOpener(
                         asked, "", new Preparation(storage, config, false, done -> {}, note -> {}))
-                .open(config.pipeline(), config.pipeline());
+                .open(config.pipeline(), config.pipeline(), id -> {});
         output().clearJobs();
         DatasetRequest request = opened.request();
         Outcomes.Writer outcomes = new Outcomes(storage.artifacts()).writer(Optional.empty());

@@ -32,7 +32,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -135,11 +134,6 @@ class FlowCutPluginTest {
                     .hasStackTraceContaining("video-3.mp4: not a video file");
             assertThat(out.resolve("run.json")).hasContent(run);
             assertThat(out.resolve(".flowcut/staging")).doesNotExist();
-            assertThat(label(service, nightly).state()).isEqualTo("doneWithSkippedVideos");
-            // The request of a version whose default kept all tracks is the same one.
-            Map<String, Object> released = new HashMap<>(QUICK);
-            released.put("matching.minTrackScore", 0);
-            label(service, new LabelRequest(nightly.inputs(), nightly.output(), released, nightly.name(), true));
             assertThat(label(service, nightly).state()).isEqualTo("doneWithSkippedVideos");
             assertThatThrownBy(() -> label(service, new LabelRequest(List.of("/else"), out.toString())))
                     .hasStackTraceContaining("/else: no such file or folder");

@@ -178,9 +178,9 @@ class SharedClusterTest {
         label(first, Path.of("").toAbsolutePath().relativize(videos));
         Files.move(videos("b", 2).resolve("video-1"), videos.resolve("video-1"));
 
-        assertThat(first.run("submit", videos.toString(), "--out=" + first.out())
-                        .err())
-                .contains("give --replace");
+        Cluster.Run grown = first.run("submit", videos.toString(), "--out=" + first.out());
+        assertThat(grown.exitCode()).as(grown.err()).isZero();
+        assertThat(first.result(grown.lastLine()).exitCode()).isZero();
         assertThat(request("tuesday", nightly)
                         .getResult(LabelResult.class)
                         .counts()

@@ -84,14 +84,6 @@ public record PipelineConfig(
         }
     }
 
-    /** What the same request meant while {@code matching.minTrackScore} had the default 0: a nightly job keeps its folder over the upgrade. */
-    public PipelineConfig withEarlierDefaults() {
-        if (matching.minTrackScore() != MatchingConfig.DEFAULT.minTrackScore()) {
-            return this;
-        }
-        return Settings.with(this, Map.of("matching", Settings.with(matching, Map.of("minTrackScore", 0.0))));
-    }
-
     /** These settings with another way to name tracks. */
     public PipelineConfig with(ClassesConfig other) {
         return Settings.with(this, Map.of("classes", other));

@@ -1,14 +1,15 @@
 package io.flowcut.worker.jobs.client;
 
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.jobs.inputs.Places;
 import io.flowcut.worker.jobs.opening.LabellingOpener;
+import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.Markdown;
-import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Labels videos for a command, by the method or by a trained model. The command opens the request itself, so that a wrong input is refused at once.
@@ -75,7 +75,7 @@ public record LabelJob(
                         settings(session, given.orElse(resolved)), PipelineConfig.DEFAULT)
                 .pipeline();
         OpenedLabels opened = labels(session)
-                .openForCommand(asRequested, resolved, id -> session.admission().claim(id, JobKind.LABELLING));
+                .open(asRequested, resolved, id -> session.admission().claim(id, JobKind.LABELLING));
         return submission(session, opened, result -> result.labelled(Optional.empty()));
     }
 
@@ -91,17 +91,10 @@ public record LabelJob(
 
     <T> Submission<T> submission(JobSession session, OpenedLabels found, Function<ResultReader, T> result) {
         DatasetRequest request = found.request();
-        String id = WorkflowIds.dataset(request.to(name, found.output()));
-        List<String> aliases = Stream.concat(Stream.of(found.job()), found.aliases().stream())
-                .filter(alias -> !alias.equals(id))
-                .toList();
-        OpenedLabels opened =
-                new OpenedLabels(request, found.output(), id, session.started().toEpochMilli(), !tracked, aliases);
-        boolean overwritten = session.service().durable()
-                && (((replace || append)
-                                && !session.output().isOf(session.storage().files(), id))
-                        || session.output().hasLostVideos(session.storage().files()));
-
+        String id = found.job();
+        OpenedLabels opened = new OpenedLabels(
+                request, found.output(), id, session.started().toEpochMilli(), !tracked, found.aliases());
+        boolean overwritten = session.service().durable() && wasOverwritten(session, id);
         // A shell may have expanded a pattern into more paths than a history takes; the list in the store then stands
         // for them.
         List<String> places = inputs.size() > MOST_NAMED
@@ -114,6 +107,14 @@ public record LabelJob(
                 "Method: " + Markdown.longCode(Provenance.of(request.config()).toString()),
                 Map.of("dataset", name, "videos", request.videos()));
         return new Submission<>(JobKind.LABELLING, request(session, places), opened, shown, overwritten, result);
+    }
+
+    /** Whether the output no longer holds what a finished job of this id wrote. Labels that were only moved away are not made again without an option. */
+    private boolean wasOverwritten(JobSession session, String id) {
+        FileSystem files = session.storage().files();
+        JobOutput output = session.output();
+        return output.hasLostVideos(files)
+                || (!output.isOf(files, id) && (replace || append || output.hasLabels(files)));
     }
 
     private LabelRequest request(JobSession session, List<String> places) {

@@ -103,7 +103,7 @@ record WorkflowStarter(JobSession session, Submission<?> submission, Optional<Pr
         return Optional.of("a running job cannot change its priority or its fairness key");
     }
 
-    /** Whether a job was submitted with its inputs in this state. Earlier releases did not record it, and are believed. */
+    /** Whether a job was submitted with its inputs in this state. An application does not record the state, so its job counts as unchanged. */
     private boolean hasInputs(WorkflowExecutionDescription run, Map<String, String> inputs) {
         try {
             return inputs.entrySet().stream().allMatch(state -> {

@@ -3,6 +3,7 @@ package io.flowcut.worker.jobs.opening;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.video.input.LeftOutFiles;
@@ -18,6 +19,7 @@ import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.worker.jobs.ownership.OutputTaken;
 import io.flowcut.worker.output.KeptArena;
 import io.flowcut.worker.output.Output;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Opens the request of a labelling, for a command, an application and a self-training alike. Its labels grow in a staging folder, so
@@ -38,10 +41,10 @@ import java.util.function.Supplier;
  */
 public record LabellingOpener(LabelRequest asked, String staging, Preparation preparation) {
 
-    /** Opens the request on a worker, with a copy of its version in place of a model of MLflow's registry. */
+    /** Opens the request on a worker, whose job owns the output folder already. A model of MLflow's registry is replaced by a copy of its version. */
     public OpenedLabels open(RegisteredModels registry) {
         PipelineConfig given = settings();
-        return open(given, withModel(given, registry));
+        return open(given, withModel(given, registry), id -> {});
     }
 
     /** Writes to the store again what opening the request wrote there. */
@@ -76,52 +79,31 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
     }
 
     /**
-     * Finds the videos of an application's request, and looks whether the output folder is free. Its inputs may hold other videos every night.
+     * Finds the videos of the request, and checks that the job may write to the output folder.
      *
-     * @param given as the request gives it; it tells whose the output folder is, wherever an alias of a model points
-     * @param resolved what the job runs with
+     * @param given the settings as the request gives them, before a model of the registry was looked up
+     * @param resolved the settings that the job runs with
+     * @param claim is given the id of the job before anything is written to the output folder
      */
-    public OpenedLabels open(PipelineConfig given, PipelineConfig resolved) {
-        return open(given, resolved, ids -> requireOwnOutput(ids.all()));
-    }
-
-    /**
-     * Finds the videos of a command. Its job is named by the videos that were found, so other videos in the same inputs are another job.
-     *
-     * @param claim is given the id of that job before anything is written to the output folder
-     */
-    public OpenedLabels openForCommand(PipelineConfig given, PipelineConfig resolved, Consumer<String> claim) {
+    public OpenedLabels open(PipelineConfig given, PipelineConfig resolved, Consumer<String> claim) {
         FileSystem files = preparation.storage().files();
         Optional<FileSystem.Entry> lastJob = asked.append() ? output().lastPublication(files) : Optional.empty();
-        return open(given, resolved, ids -> {
-            claim.accept(WorkflowIds.dataset(ids.byVideos()));
+        Consumer<DatasetRequest> admit = found -> {
+            claim.accept(WorkflowIds.dataset(found));
             if (asked.append() && !output().lastPublication(files).equals(lastJob)) {
                 // The ids of the new videos may be taken by now.
                 throw new OutputTaken(output().place(), "a job that has just added to it", "", Optional.empty());
             }
-            requireOwnOutput(List.of(ids.byVideos()));
-        });
-    }
-
-    private OpenedLabels open(PipelineConfig given, PipelineConfig resolved, Consumer<LabellingIds> admit) {
+            if (!asked.replace() && !asked.append()) {
+                output().requireOwn(preparation.storage(), List.of(found, byInputs(given, found)));
+            }
+        };
         return stage(
-                given,
-                () -> preparation.request(
-                        asked.inputs(),
-                        name(),
-                        asAsked(resolved),
-                        output().uri(),
-                        found -> admit.accept(ids(given, found))));
+                given, () -> preparation.request(asked.inputs(), name(), asAsked(resolved), output().uri(), admit));
     }
 
     private PipelineConfig asAsked(PipelineConfig settings) {
         return asked.append() ? settings.appending() : settings;
-    }
-
-    private void requireOwnOutput(List<DatasetRequest> same) {
-        if (!asked.replace() && !asked.append()) {
-            output().requireOwn(preparation.storage(), same);
-        }
     }
 
     /** Says what a model is to label: the videos of other labels, with their ids, ranges and regions, and without their prompts unless it has learned from these. */
@@ -162,17 +144,13 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
         new Output(preparation.worker(), output().uri(), preparation.storage()).settle(preparation.progress());
         DatasetRequest found = find.get();
         new KeptArena(preparation.storage().files(), output().place()).remember(found.config());
-        List<String> ids = ids(given, found).all().stream()
-                .map(WorkflowIds::dataset)
-                .distinct()
-                .toList();
         return new OpenedLabels(
                 found.to(found.name(), stagingFolder(found).uri()),
                 output().uri(),
-                ids.get(0),
+                WorkflowIds.dataset(found),
                 started,
                 /* untracked= */ false,
-                ids.subList(1, ids.size()));
+                List.of(WorkflowIds.dataset(byInputs(given, found))));
     }
 
     private Location stagingFolder(DatasetRequest request) {
@@ -186,8 +164,15 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
         return StagingFolder.in(place, masksInPlace);
     }
 
-    private LabellingIds ids(PipelineConfig given, DatasetRequest found) {
-        return new LabellingIds(asked.inputs(), asAsked(given), found);
+    /**
+     * The request with the paths of its inputs in place of the videos that were found there. The output folder remembers its id, so that the same request
+     * can run again after a video was added or the alias of a model has moved.
+     */
+    private DatasetRequest byInputs(PipelineConfig given, DatasetRequest found) {
+        String paths = asked.inputs().stream()
+                .map(input -> Output.root(input).toString())
+                .collect(Collectors.joining("\n"));
+        return found.of(new ArtifactRef("", "", Sha256.of(paths), 0), 0, asAsked(given));
     }
 
     private String name() {

@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The folder that a job's workers write to. The id of the last one lies in {@code .flowcut/job}, and another job
@@ -74,17 +73,13 @@ public record JobOutput(Location place) {
         }
     }
 
-    /** The owner may have the id that the job had before a default changed, or before its folder was moved. */
+    /** The owner may have the id that the job had before its folder was moved. */
     private boolean isOwner(Storage storage, List<DatasetRequest> same) {
         List<String> owners = owners(storage.files());
         Predicate<DatasetRequest> owns = request -> owners.contains(WorkflowIds.dataset(request));
-        List<DatasetRequest> variants = same.stream()
-                .flatMap(one -> Stream.of(
-                        one, one.of(one.manifest(), one.videos(), one.config().withEarlierDefaults())))
-                .toList();
-        return variants.stream().anyMatch(owns)
+        return same.stream().anyMatch(owns)
                 || OutputManifest.all(storage.artifacts()).stream()
-                        .flatMap(run -> variants.stream()
+                        .flatMap(run -> same.stream()
                                 .map(one -> one.to(run.name(), of(run.output()).uri())))
                         .anyMatch(owns);
     }
@@ -113,7 +108,7 @@ public record JobOutput(Location place) {
                 .isPresent();
     }
 
-    /** Workers of earlier releases change the owner, and leave the aliases of the one before. */
+    /** The ids of the last job and of its request. An alias file that does not begin with that job is left over from an earlier one. */
     private List<String> owners(FileSystem files) {
         String owner = read(files, OutputNames.JOB).strip();
         List<String> all = read(files, OutputNames.JOB_ALIASES).lines().toList();
