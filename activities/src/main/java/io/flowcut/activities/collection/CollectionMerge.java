@@ -216,12 +216,10 @@ public final class CollectionMerge {
     }
 
     private CollectionChanges changes() {
-        boolean appends = config.dataset().append();
-        return CollectionChanges.of(
-                appends ? new AppendedVideos(added, replaced, kept.size()) : null,
-                warnings(),
+        return new CollectionChanges(
+                config.dataset().append() ? new AppendedVideos(added, replaced, kept.size()) : null,
                 kept.isEmpty() ? "" : labelledBy(),
-                appends && !kept.isEmpty() ? published.classes() : List.of());
+                warnings());
     }
 
     private String labelledBy() {

@@ -16,6 +16,7 @@ import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.RecordedOrigin;
+import io.flowcut.activities.output.StoredOutput;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.output.packed.PackedFolder;
@@ -46,7 +47,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One version of an output: its labels, and what they were made from. The folder says which videos it has, and the store has their tracks. Where the
- * store has lost these, they are read back from the labels. It opens what any release has left, also after a kill. Not thread-safe.
+ * store has lost these, they are read back from the labels. It also opens what a killed writer has left. Not thread-safe.
  */
 public final class OutputSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger(OutputSnapshot.class);
@@ -58,7 +59,7 @@ public final class OutputSnapshot {
     private final Optional<FileSystem.Entry> summaryFile;
     private final Optional<StoredSummary> summary;
     private final Optional<OutputManifest> beside;
-    private final Optional<ReleasedEdit> unfinished;
+    private final StoredOutput described;
     private final Optional<OutputManifest> run;
     private final RecordedOrigin usualOrigin;
     private final Map<String, SourceVideo> recorded = new LinkedHashMap<>();
@@ -85,34 +86,18 @@ public final class OutputSnapshot {
         this.root = root;
         // It is looked at first, so that a commit during the reading is noticed later.
         summaryFile = summaryFile();
-        unfinished = ReleasedEdit.find(files, root);
-        summary = unfinished.map(ReleasedEdit::summary).or(() -> StoredSummary.find(files, root));
+        described = StoredOutput.read(files, store, root);
+        summary = described.summary();
         summary.ifPresent(one -> one.videos().forEach(video -> recorded.put(video.videoId(), video)));
-        unfinished.ifPresent(edit -> edit.removed().forEach(recorded::remove));
         usualOrigin = summary.map(StoredSummary::usualOrigin).orElse(UNKNOWN);
-        beside = OutputManifest.beside(files, root);
-        run = findManifest();
+        beside = described.beside();
+        // Without run.json, a commit is under way or was interrupted. The manifest then describes the last complete
+        // labels.
+        run = summary.isPresent() ? described.manifest() : beside.filter(any -> hasLabelFile());
     }
 
     private Optional<FileSystem.Entry> summaryFile() {
         return files.statFile(root.resolve(OutputNames.SUMMARY));
-    }
-
-    private Optional<OutputManifest> findManifest() {
-        if (unfinished.isPresent()) {
-            return Optional.of(unfinished.get().manifest(root, beside));
-        }
-        if (summary.isEmpty()) {
-            // A commit is under way, or an earlier release was killed in one. These are the last labels that were
-            // whole.
-            return beside.filter(any -> hasLabelFile());
-        }
-        FirstManifests first =
-                new FirstManifests(files, store, root, summary.get().name());
-        Predicate<OutputManifest> wroteThem = one -> one.digest().isEmpty()
-                ? first.wroteTheLabels(one)
-                : one.digest().equals(digest());
-        return beside.filter(wroteThem).or(() -> OutputManifest.search(store, root, wroteThem));
     }
 
     /** Tells this snapshot from every other one of its output. */
@@ -122,7 +107,7 @@ public final class OutputSnapshot {
                 beside.map(OutputManifest::finished).orElse("-"),
                 summary.map(StoredSummary::startedAt).orElse("-"),
                 digest(),
-                unfinished.map(edit -> edit.found().sha256()).orElse("-"));
+                described.outdated() ? run.orElseThrow().found().sha256() : "-");
     }
 
     /** Whether the output is still as it was read. It takes two small requests. */
@@ -174,14 +159,14 @@ public final class OutputSnapshot {
         return new CheckedTracks(files, root.uri(), store, found());
     }
 
-    /** The state of the corrections that the labels were written with; empty where a release up to 0.7.0 wrote them. */
+    /** The state of the corrections that the labels were written with; empty where the manifest does not record it. */
     public Optional<CorrectionState> writtenWith() {
         return run.map(OutputManifest::corrections).map(CorrectionState::new);
     }
 
     /** Whether the labels of an output are known to lack corrections that are stored. It does not read run.json, which may be large. */
     public static boolean lacksCorrections(FileSystem files, Location root) {
-        return files.isFile(root.resolve(OutputNames.IMPORT))
+        return StoredOutput.isOutdated(files, root)
                 || OutputManifest.beside(files, root)
                         .map(OutputManifest::corrections)
                         .filter(written -> !written.equals(
@@ -198,7 +183,7 @@ public final class OutputSnapshot {
     public Set<String> idsInTheFiles() {
         Set<String> ids = new LinkedHashSet<>();
         videos().forEach(video -> ids.add(video.videoId()));
-        unfinished.ifPresent(edit -> ids.addAll(edit.removed()));
+        ids.addAll(described.strayVideos());
         return ids;
     }
 
@@ -350,7 +335,7 @@ public final class OutputSnapshot {
     /** When its run.json was written. A file that is younger is not the one that was published. Empty where no file can be trusted. */
     public Optional<Instant> written() {
         return summaryFile
-                .filter(any -> summary.isPresent() && unfinished.isEmpty())
+                .filter(any -> summary.isPresent() && !described.outdated())
                 .map(FileSystem.Entry::modifiedAtTheLatest);
     }
 

@@ -23,7 +23,6 @@ import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -87,8 +86,7 @@ record RestoredVideos(ArtifactStore store, LabelReadBack labels, String namedBy)
     private VideoInfo info(
             SourceVideo video, LabelReadBack.Labels read, Optional<VideoResult> known, VideoOrigin told) {
         ArtifactRef index = StoredJson.write(store, VideoIndex.Folder.ofNames(read.frameNames()));
-        Footage footage = Objects.requireNonNullElseGet(
-                video.footage(), () -> Footage.plain(video.frames(), video.width(), video.height()));
+        Footage footage = video.footage();
         return new VideoInfo(
                 known.map(one -> one.info().source()).orElseGet(() -> source(video, footage, told)),
                 video.digest(),

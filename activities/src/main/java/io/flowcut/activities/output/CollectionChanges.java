@@ -14,19 +14,12 @@ import org.jspecify.annotations.Nullable;
  * What a job has changed in the videos of its output, and what the videos that it has kept mean for the labels as a whole.
  *
  * @param appended null unless the job has appended
- * @param warnings the messages of {@code warningDetails}, for workers of 0.7.0
  * @param labelledBy the methods of all videos together; empty where no video was kept
- * @param firstClasses the classes that the collection had before, for workers of 0.7.0
  * @param warningDetails name the videos whose labels have left the output, and the skipped ones that have kept theirs
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record CollectionChanges(
-        @Nullable AppendedVideos appended,
-        List<String> warnings,
-        String labelledBy,
-        List<String> firstClasses,
-        List<Warning> warningDetails) {
-    public static final CollectionChanges NONE = of(null, List.of(), "", List.of());
+public record CollectionChanges(@Nullable AppendedVideos appended, String labelledBy, List<Warning> warningDetails) {
+    public static final CollectionChanges NONE = new CollectionChanges(null, "", List.of());
 
     private static final int NAMED = 10;
 
@@ -34,26 +27,20 @@ public record CollectionChanges(
         warningDetails = List.copyOf(warningDetails);
     }
 
-    public static CollectionChanges of(
-            @Nullable AppendedVideos appended, List<Warning> warnings, String labelledBy, List<String> firstClasses) {
-        return new CollectionChanges(appended, Warning.messages(warnings), labelledBy, firstClasses, warnings);
-    }
-
     /** These changes after a person has removed some videos. The earlier warnings may name those videos, so they go. */
     public CollectionChanges afterRemoving(int videos) {
         String message = "removed the labels of " + Markdown.count(videos, "video") + " on request";
         return videos == 0
                 ? this
-                : of(
-                        appended,
-                        List.of(Warning.ofOutput(Warning.REMOVED_ON_REQUEST, message)),
-                        labelledBy,
-                        firstClasses);
+                : new CollectionChanges(
+                        appended, labelledBy, List.of(Warning.ofOutput(Warning.REMOVED_ON_REQUEST, message)));
     }
 
     public CollectionChanges with(List<Warning> more) {
-        return of(
-                appended, Stream.concat(warningDetails.stream(), more.stream()).toList(), labelledBy, firstClasses);
+        return new CollectionChanges(
+                appended,
+                labelledBy,
+                Stream.concat(warningDetails.stream(), more.stream()).toList());
     }
 
     /** Whether a person has removed videos since the job. */

@@ -136,8 +136,7 @@ public final class OutputFolder {
             // Each commit stages its own.
             return;
         }
-        // The journal of an earlier release would bring the earlier labels back.
-        files.delete(root.resolve(OutputNames.IMPORT));
+        StoredOutput.OBSOLETE_FILES.forEach(this::delete);
         Optional<String> described =
                 StoredSummary.find(files, root).map(run -> run.digests().dataset());
         if (!described.orElse(digest).equals(digest)) {

@@ -88,28 +88,23 @@ public final class OutputFormat {
     public static <T> T readSummary(InputStream in, Object source, Class<T> type, Class<?> videoType, int maxVideos)
             throws IOException {
         try (JsonParser parser = MAPPER.createParser(in)) {
-            return readSummary(parser, source, type, videoType, maxVideos);
-        }
-    }
-
-    static <T> T readSummary(JsonParser parser, Object source, Class<T> type, Class<?> videoType, int maxVideos)
-            throws IOException {
-        if (parser.nextToken() != JsonToken.START_OBJECT) {
-            throw new JsonParseException(parser, "not a JSON object");
-        }
-        ObjectNode summary = MAPPER.createObjectNode();
-        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
-            if (parser.nextToken() == JsonToken.START_ARRAY && field.equals("videos")) {
-                summary.set(field, readVideos(parser, isOld(summary), videoType, maxVideos));
-            } else {
-                summary.set(field, parser.readValueAsTree());
-                requireSupported(source, summary.path(VERSION).asInt());
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new JsonParseException(parser, "not a JSON object");
             }
+            ObjectNode summary = MAPPER.createObjectNode();
+            for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+                if (parser.nextToken() == JsonToken.START_ARRAY && field.equals("videos")) {
+                    summary.set(field, readVideos(parser, isOld(summary), videoType, maxVideos));
+                } else {
+                    summary.set(field, parser.readValueAsTree());
+                    requireSupported(source, summary.path(VERSION).asInt());
+                }
+            }
+            if (isOld(summary)) {
+                OutputUpgrade.summary(summary);
+            }
+            return MAPPER.treeToValue(summary, type);
         }
-        if (isOld(summary)) {
-            OutputUpgrade.summary(summary);
-        }
-        return MAPPER.treeToValue(summary.put(VERSION, CURRENT), type);
     }
 
     private static ArrayNode readVideos(JsonParser parser, boolean old, Class<?> type, int maxVideos)

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  * @param output URI of the output folder
  * @param name name of the dataset
  * @param finished when the outputs were put together, ISO 8601 in UTC
- * @param digest SHA-256 of both label files, by which run.json knows them too; empty in manifests of FlowCut 0.1.0
+ * @param digest SHA-256 of both label files, by which run.json knows them too; empty where it is not known
  * @param references where everything is reached from
  * @param tracksByBatch for each batch of packed labels, by its name, the number of tracks of each class; a later run need not read it to count them
- * @param corrections a digest of each file in {@code checked/} that the labels were written with, by its name; null up to 0.7.0
- * @param warnings those that came from writing the labels; null up to 0.7.0
+ * @param corrections a digest of each file in {@code checked/} that the labels were written with, by its name; null where that is not known, as in a copy
+ * @param warnings those that came from writing the labels; null where they are not known
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record OutputManifest(

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
-import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.method.Provenance;
@@ -20,7 +19,6 @@ import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.Warning;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -38,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * What the readers of an output need from its run.json. It holds one {@link SourceVideo} of some 200 bytes for each video.
  *
+ * @param formatVersion that of the file, before it was converted
  * @param labelledBy how the labels were made
  * @param startedAt when the last job started, ISO 8601 in UTC
  * @param appended null unless the last job has appended
@@ -47,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * @param warningDetails the warnings as data
  */
 public record StoredSummary(
+        int formatVersion,
         String name,
         Provenance labelledBy,
         String startedAt,
@@ -249,12 +249,7 @@ public record StoredSummary(
         return new RecordedOrigin(labelledBy.toString(), startedAt, VideoOrigin.changed(config.values()));
     }
 
-    /** Reads a run.json that lies within another file. */
-    public static StoredSummary of(JsonNode summary) throws IOException {
-        return parse(new ByteArrayInputStream(Json.bytes(summary)), OutputNames.SUMMARY);
-    }
-
-    private static StoredSummary parse(InputStream in, Object source) throws IOException {
+    static StoredSummary parse(InputStream in, Object source) throws IOException {
         return OutputFormat.readSummary(in, source, StoredSummary.class, SourceVideo.class, Integer.MAX_VALUE);
     }
 
@@ -300,6 +295,7 @@ public record StoredSummary(
                 .map(video -> video.at(moved.find(video.uri(), video.digest())))
                 .toList();
         return new StoredSummary(
+                run.formatVersion,
                 run.name,
                 run.labelledBy,
                 run.startedAt,

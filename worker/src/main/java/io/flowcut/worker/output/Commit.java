@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.output.StoredOutput;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +75,7 @@ record Commit(String staging, List<String> masks, List<String> outdatedMasks, Ma
                         staged.file(name).ifPresent(file -> rest.add(() -> files.move(file, root.resolve(name)))));
         ownFiles.forEach((path, text) -> rest.add(
                 () -> files.write(below(root, path), out -> out.write(text.getBytes(StandardCharsets.UTF_8)))));
-        rest.add(() -> files.delete(root.resolve(OutputNames.IMPORT)));
+        StoredOutput.OBSOLETE_FILES.forEach(path -> rest.add(() -> files.delete(root.resolve(path))));
         Parallel.forEach(root, rest, Runnable::run);
         files.move(summary.get(), root.resolve(OutputNames.SUMMARY));
         return true;

@@ -13,6 +13,7 @@ import io.flowcut.activities.corrections.VisSplice;
 import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.ClassCounts;
@@ -59,8 +60,10 @@ final class EarlierLabels {
         store = output.storage().artifacts();
         root = output.root();
         this.checked = checked;
+        // The first commit to an output of another format writes all of its entries.
+        boolean current = base.summary().formatVersion() == OutputFormat.CURRENT;
         Optional<OutputManifest> run =
-                base.manifest().filter(one -> one.references().size() == 2 && arePublished(one.digest()));
+                base.manifest().filter(one -> current && one.references().size() == 2 && arePublished(one.digest()));
         if (run.isEmpty()) {
             return;
         }

@@ -3,6 +3,7 @@ package io.flowcut.worker.output;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.DiskErrors;
+import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
@@ -15,6 +16,7 @@ import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.StagingFolder;
+import io.flowcut.activities.output.StoredOutput;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -93,8 +95,10 @@ public final class Output {
      */
     public static Storage openStorage(FlowCutConfig config, String out) {
         Path folder = Location.of(out).path().orElse(null);
-        Stream<String> signs = Stream.of(OutputNames.SUMMARY, OutputNames.IMPORT, OutputNames.PUBLISHING);
-        if (folder != null && signs.map(folder::resolve).noneMatch(Files::isRegularFile)) {
+        Stream<String> signs = Stream.of(OutputNames.SUMMARY, OutputNames.PUBLISHING);
+        if (folder != null
+                && signs.map(folder::resolve).noneMatch(Files::isRegularFile)
+                && !StoredOutput.isOutdated(DiskFiles.FAST, Location.of(folder))) {
             throw FlowCutException.badInput(out, "no run.json there; expected the output folder of flowcut label");
         }
         try (AnyFiles files = new AnyFiles(config.storage().options(""))) {

@@ -60,16 +60,18 @@ final class VideoDetails {
     }
 
     private static List<ArtifactRef> reads(VideoResult video) {
-        return video.kept().flatMap(VideoOrigin.Kept::ignored).isPresent() ? List.of() : Coverage.reads(video.info());
+        return recordedPixels(video).isPresent() ? List.of() : Coverage.reads(video.info());
     }
 
-    /** The coverage of a kept video, which takes no request. */
+    /** The coverage of a kept video with ignored pixels, which takes no request. */
     private static Optional<Coverage> recorded(VideoResult video) {
         VideoInfo info = video.info();
-        return video.kept()
-                .flatMap(VideoOrigin.Kept::ignored)
-                .map(runs -> new Coverage(
-                        info.labelled(), runs.isEmpty() ? null : Rle.parse(info.width(), info.height(), runs)));
+        return recordedPixels(video)
+                .map(runs -> new Coverage(info.labelled(), Rle.parse(info.width(), info.height(), runs)));
+    }
+
+    private static Optional<String> recordedPixels(VideoResult video) {
+        return video.kept().flatMap(VideoOrigin.Kept::ignored).filter(runs -> !runs.isEmpty());
     }
 
     private void add(VideoResult video, @Nullable Rle pixels, List<FrameRange> frames) {

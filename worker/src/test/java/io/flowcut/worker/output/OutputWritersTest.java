@@ -241,7 +241,7 @@ class OutputWritersTest {
         rest.put(0, outcomes.byId(jobs.output().snapshot().found()).get("b"));
         Path summary = folder.resolve("out/run.json");
         Files.write(
-                folder.resolve("out").resolve(OutputNames.IMPORT),
+                folder.resolve("out").resolve(".flowcut/import.json"),
                 Json.bytes(Map.of(
                         "summary",
                         Json.COMPACT.readTree(summary.toFile()),
@@ -258,7 +258,7 @@ class OutputWritersTest {
 
         assertThat(ids(jobs)).containsExactly("b", "c");
         assertThat(folder.resolve("out/masks").toFile().list()).containsExactlyInAnyOrder("b", "c");
-        assertThat(folder.resolve("out").resolve(OutputNames.IMPORT)).doesNotExist();
+        assertThat(folder.resolve("out").resolve(".flowcut/import.json")).doesNotExist();
     }
 
     @Test

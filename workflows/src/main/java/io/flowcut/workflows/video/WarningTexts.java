@@ -40,7 +40,7 @@ public final class WarningTexts {
     }
 
     /** @param text without the id of the video */
-    static String kindForAVideo(String text) {
+    public static String kindForAVideo(String text) {
         if (text.contains(DAMAGED)) {
             return Warning.DAMAGED;
         }

@@ -68,8 +68,6 @@ public final class OutputNames {
     /** The SHA-256 of each arena file that a job has copied into the output, one a line. */
     public static final String COPIED_ARENAS = OWN + "/copied-arenas";
 
-    /** The journal of an import, a removal or a review in releases up to 0.7.0. */
-    public static final String IMPORT = OWN + "/import.json";
     /** The journal. It is there while a writer changes the labels, and has what is needed to finish that after a kill. */
     public static final String PUBLISHING = OWN + "/publishing.json";
 

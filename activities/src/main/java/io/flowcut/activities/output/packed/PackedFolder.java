@@ -31,7 +31,7 @@ public record PackedFolder(FileSystem files, Location root) {
         return new PackedFolder(DiskFiles.FAST, Location.of(folder));
     }
 
-    /** Whether the folder's labels are packed. An earlier release that labels into it writes segments.json, and leaves the manifest. */
+    /** Whether the folder's labels are packed. If it has the files of both layouts, as while one replaces the other, the default layout counts. */
     public boolean isPacked() {
         return has(OutputNames.PACKED) && !has(OutputNames.SEGMENTS);
     }

@@ -13,6 +13,7 @@ import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CorrectionFolder;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.StoredOutput;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.video.input.KnownVideos;
@@ -39,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Finds what a model is to learn from, and what it is to label. It learns from the prompts, from the corrections of an output folder that is named in their
@@ -184,9 +184,7 @@ final class LearningInputs {
                 .settle(labels.preparation().progress());
         boolean found = StoredSummary.find(files, folder).isPresent();
         if (!found
-                && Stream.of(OutputNames.IMPORT, OutputNames.PUBLISHING)
-                        .map(folder::resolve)
-                        .anyMatch(files::isFile)) {
+                && (files.isFile(folder.resolve(OutputNames.PUBLISHING)) || StoredOutput.isOutdated(files, folder))) {
             // This is tried again, since run.json is gone only while a commit is carried out.
             throw FlowCutException.storage(
                     folder, "its labels are being written; if a review was killed, start it again", null);
