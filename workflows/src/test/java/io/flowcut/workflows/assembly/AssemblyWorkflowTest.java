@@ -4,23 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.released.AssemblyWorkflow;
-import io.flowcut.workflows.released.AssemblyWorkflowImpl;
+import io.flowcut.workflows.request.AssembleDatasetImpl;
+import io.flowcut.workflows.testing.FakeRequests;
+import io.flowcut.workflows.testing.Histories;
 import io.temporal.client.WorkflowFailedException;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.testing.TestWorkflowExtension;
 import io.temporal.worker.Worker;
+import io.temporal.workflow.QueryMethod;
+import io.temporal.workflow.WorkflowInterface;
+import io.temporal.workflow.WorkflowMethod;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,6 +39,16 @@ class AssemblyWorkflowTest {
     @RegisterExtension
     static final TestWorkflowExtension TEMPORAL =
             TestWorkflowExtension.newBuilder().setDoNotStart(true).build();
+
+    /** The public workflow with the request that {@link FakeRequests} opens. */
+    @WorkflowInterface
+    public interface AssembleDataset {
+        @WorkflowMethod
+        AssembleResult assembleDataset(AssemblyRequest request);
+
+        @QueryMethod
+        Progress progress();
+    }
 
     /** Selects one segment of each output. */
     private static class FakeSteps implements AssemblyActivities {
@@ -63,15 +77,15 @@ class AssemblyWorkflowTest {
         }
     }
 
-    private static AssemblyWorkflow start(TestWorkflowEnvironment environment, AssemblyActivities steps) {
+    private static AssembleDataset start(TestWorkflowEnvironment environment, AssemblyActivities steps) {
         Worker worker = environment.newWorker(TaskQueues.CPU);
-        worker.registerWorkflowImplementationTypes(AssemblyWorkflowImpl.class);
-        worker.registerActivitiesImplementations(steps);
+        worker.registerWorkflowImplementationTypes(AssembleDatasetImpl.class);
+        worker.registerActivitiesImplementations(steps, new FakeRequests());
         environment.start();
         return environment
                 .getWorkflowClient()
                 .newWorkflowStub(
-                        AssemblyWorkflow.class,
+                        AssembleDataset.class,
                         WorkflowOptions.newBuilder()
                                 .setTaskQueue(TaskQueues.CPU)
                                 .setWorkflowId("assembly")
@@ -89,8 +103,8 @@ class AssemblyWorkflowTest {
     @Test
     void selectsEveryOutputAndKeepsTheirOrder(TestWorkflowEnvironment environment) {
         FakeSteps steps = new FakeSteps();
-        AssemblyWorkflow workflow = start(environment, steps);
-        AssemblyResult result = workflow.assembleDataset(request(9));
+        AssembleDataset workflow = start(environment, steps);
+        AssembleResult result = workflow.assembleDataset(request(9));
         assertThat(result.warnings()).isEqualTo(request(9).labels());
         assertThat(steps.selected)
                 .containsExactlyInAnyOrderElementsOf(request(9).labels());
@@ -109,7 +123,7 @@ class AssemblyWorkflowTest {
                 return super.selectSegments(request);
             }
         };
-        AssemblyWorkflow workflow = start(environment, steps);
+        AssembleDataset workflow = start(environment, steps);
         assertThatThrownBy(() -> workflow.assembleDataset(request(3)))
                 .isInstanceOf(WorkflowFailedException.class)
                 .satisfies(thrown ->
@@ -121,14 +135,12 @@ class AssemblyWorkflowTest {
     @EnabledIfSystemProperty(named = "flowcut.record", matches = "true")
     void record(TestWorkflowEnvironment environment) throws IOException {
         start(environment, new FakeSteps()).assembleDataset(request(6));
-        Files.writeString(
-                Path.of("src", "test", "resources", "histories", "assembly.json"),
-                environment.getWorkflowClient().fetchHistory("assembly").toJson(true) + "\n");
+        Histories.write("assembly", environment.getWorkflowClient().fetchHistory("assembly"));
     }
 
     @Test
     void theLargestRequestStaysWithinTheHistory(TestWorkflowEnvironment environment) {
-        AssemblyWorkflow workflow = start(environment, new FakeSteps());
+        AssembleDataset workflow = start(environment, new FakeSteps());
         workflow.assembleDataset(request(AssemblyRequest.MOST_LABELS));
         assertThat(environment.getWorkflowClient().fetchHistory("assembly").getEvents())
                 .hasSizeLessThan(2000);

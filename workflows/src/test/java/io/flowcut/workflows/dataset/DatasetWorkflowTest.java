@@ -10,8 +10,8 @@ import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.released.DatasetWorkflow;
 import io.flowcut.workflows.testing.FakeSteps;
+import io.flowcut.workflows.testing.LabellingJob;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoWorkflow;
@@ -64,9 +64,8 @@ class DatasetWorkflowTest {
                 throw ErrorType.toFailure(FlowCutException.lost("objects/ab", "missing", null));
             }
         });
-        DatasetResult result = LabellingWorkers.start(environment, steps)
-                .dataset(ID)
-                .labelDataset(request(2, new DatasetConfig(1, 50, NO_LIMIT)));
+        DatasetResult result =
+                LabellingWorkers.start(environment, steps).label(ID, request(2, new DatasetConfig(1, 50, NO_LIMIT)));
 
         assertThat(result.failedVideos()).isZero();
         assertThat(steps.calls("exportMasks"))
@@ -77,8 +76,9 @@ class DatasetWorkflowTest {
     @Test
     void labelsAllVideosAndExportsTheirMasks(TestWorkflowEnvironment environment) {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset(ID);
-        DatasetResult result = workflow.labelDataset(request(5, new DatasetConfig(2, 50, NO_LIMIT)));
+        LabellingJob workflow = workers.job(ID);
+        WorkflowClient.start(workflow::label, request(5, new DatasetConfig(2, 50, NO_LIMIT)));
+        DatasetResult result = workers.result(workflow);
 
         assertThat(result.videos()).isEqualTo(5);
         assertThat(result.frames()).isEqualTo(10);
@@ -104,9 +104,8 @@ class DatasetWorkflowTest {
 
     @Test
     void assemblesADatasetOfNoVideos(TestWorkflowEnvironment environment) {
-        DatasetResult result = LabellingWorkers.start(environment, steps)
-                .dataset(ID)
-                .labelDataset(request(0, new DatasetConfig(2, 50, NO_LIMIT)));
+        DatasetResult result =
+                LabellingWorkers.start(environment, steps).label(ID, request(0, new DatasetConfig(2, 50, NO_LIMIT)));
 
         assertThat(result.videos()).isZero();
         assertThat(steps.calls("indexManifest")).isEmpty();
@@ -115,9 +114,8 @@ class DatasetWorkflowTest {
     @Test
     void reportsABadVideoAndGoesOn(TestWorkflowEnvironment environment) {
         steps.behave(call -> corrupt(call, "v1"));
-        DatasetResult result = LabellingWorkers.start(environment, steps)
-                .dataset(ID)
-                .labelDataset(request(4, new DatasetConfig(2, 50, NO_LIMIT)));
+        DatasetResult result =
+                LabellingWorkers.start(environment, steps).label(ID, request(4, new DatasetConfig(2, 50, NO_LIMIT)));
 
         assertThat(result.videos()).isEqualTo(4);
         assertThat(result.failures())
@@ -148,7 +146,7 @@ class DatasetWorkflowTest {
                         Optional.empty(),
                         Optional.empty()));
         await(() -> !steps.calls("flow").isEmpty());
-        DatasetResult result = workers.dataset(ID).labelDataset(request);
+        DatasetResult result = workers.label(ID, request);
 
         assertThat(result.failures()).isEmpty();
         assertThat(steps.calls("probe")).hasSize(4).endsWith("probe v1 0");
@@ -167,7 +165,7 @@ class DatasetWorkflowTest {
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
 
-        assertThatThrownBy(() -> workers.dataset(ID).labelDataset(request(400, new DatasetConfig(2, 50, 1))))
+        assertThatThrownBy(() -> workers.label(ID, request(400, new DatasetConfig(2, 50, 1))))
                 .isInstanceOf(WorkflowFailedException.class)
                 .extracting(FailureCause::of)
                 .isEqualTo(new FailureCause(
@@ -181,9 +179,9 @@ class DatasetWorkflowTest {
     @Test
     void failsWhenTheManifestIsShorterThanSaid(TestWorkflowEnvironment environment) {
         steps.manifestLines(3);
-        DatasetWorkflow workflow = LabellingWorkers.start(environment, steps).dataset(ID);
+        LabellingJob workflow = LabellingWorkers.start(environment, steps).job(ID);
 
-        assertThatThrownBy(() -> workflow.labelDataset(request(5, new DatasetConfig(2, 3, NO_LIMIT))))
+        assertThatThrownBy(() -> workflow.label(request(5, new DatasetConfig(2, 3, NO_LIMIT))))
                 .extracting(FailureCause::of)
                 .isEqualTo(
                         new FailureCause("BadInput", "file:/store/manifest: has no line 4, though it should have 5"));
@@ -198,12 +196,12 @@ class DatasetWorkflowTest {
             }
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset(ID);
-        WorkflowClient.start(workflow::labelDataset, request(9, new DatasetConfig(2, 50, NO_LIMIT)));
+        LabellingJob workflow = workers.job(ID);
+        WorkflowClient.start(workflow::label, request(9, new DatasetConfig(2, 50, NO_LIMIT)));
         await(() -> steps.calls("flow").size() == 2);
         WorkflowStub.fromTyped(workflow).cancel();
 
-        assertThatThrownBy(() -> WorkflowStub.fromTyped(workflow).getResult(DatasetResult.class))
+        assertThatThrownBy(() -> workers.result(workflow))
                 .isInstanceOf(WorkflowFailedException.class)
                 .hasCauseInstanceOf(CanceledFailure.class);
         assertThat(cancelled).containsExactlyInAnyOrder("flow v0 0", "flow v1 0");
@@ -225,8 +223,8 @@ class DatasetWorkflowTest {
             }
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset(ID);
-        WorkflowClient.start(workflow::labelDataset, request(3, new DatasetConfig(2, 50, NO_LIMIT)));
+        LabellingJob workflow = workers.job(ID);
+        WorkflowClient.start(workflow::label, request(3, new DatasetConfig(2, 50, NO_LIMIT)));
         await(() -> steps.calls("flow").size() == 2);
         assertThat(workflow.runningVideos())
                 .containsExactly(new RunningVideo("v0", ID + "/v0"), new RunningVideo("v1", ID + "/v1"));
@@ -244,39 +242,33 @@ class DatasetWorkflowTest {
         assertThat(workflow.progress().state()).isEqualTo("paused");
 
         workflow.resume();
-        assertThat(WorkflowStub.fromTyped(workflow)
-                        .getResult(DatasetResult.class)
-                        .videos())
-                .isEqualTo(3);
+        assertThat(workers.result(workflow).videos()).isEqualTo(3);
         assertThat(workflow.runningVideos()).isEmpty();
     }
 
     @Test
     void startsNoVideoWhilePaused(TestWorkflowEnvironment environment) {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset(ID);
+        LabellingJob workflow = workers.job(ID);
         steps.behave(call -> {
             if (call.step().equals("readVideos")) {
                 workflow.pause();
             }
         });
-        WorkflowClient.start(workflow::labelDataset, request(3, new DatasetConfig(2, 50, NO_LIMIT)));
+        WorkflowClient.start(workflow::label, request(3, new DatasetConfig(2, 50, NO_LIMIT)));
         await(() -> workflow.progress().state().equals("paused")
                 && !steps.finished().isEmpty());
         environment.sleep(Duration.ofMinutes(10));
         assertThat(steps.calls("probe")).isEmpty();
 
         workflow.resume();
-        assertThat(WorkflowStub.fromTyped(workflow)
-                        .getResult(DatasetResult.class)
-                        .videos())
-                .isEqualTo(3);
+        assertThat(workers.result(workflow).videos()).isEqualTo(3);
     }
 
     @Test
     void runsFailedVideosOnceMore(TestWorkflowEnvironment environment) {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset(ID);
+        LabellingJob workflow = workers.job(ID);
         AtomicBoolean mended = new AtomicBoolean();
         steps.behave(call -> {
             corrupt(call, "v1");
@@ -287,7 +279,8 @@ class DatasetWorkflowTest {
                 workflow.retryFailed();
             }
         });
-        DatasetResult result = workflow.labelDataset(request(7, new DatasetConfig(1, 2, NO_LIMIT)));
+        WorkflowClient.start(workflow::label, request(7, new DatasetConfig(1, 2, NO_LIMIT)));
+        DatasetResult result = workers.result(workflow);
 
         assertThat(result.videos()).isEqualTo(7);
         assertThat(result.failures()).map(FailedVideo::videoId).containsExactly("v1");
@@ -301,7 +294,7 @@ class DatasetWorkflowTest {
     @Test
     void readsPageByPageAndRemembersWhatWasAsked(TestWorkflowEnvironment environment) {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset(ID);
+        LabellingJob workflow = workers.job(ID);
         steps.behave(call -> {
             corrupt(call, "v0");
             if (call.toString().equals("probe v1 0")) {
@@ -309,8 +302,8 @@ class DatasetWorkflowTest {
             }
         });
         WorkflowExecution execution =
-                WorkflowClient.start(workflow::labelDataset, request(5, new DatasetConfig(2, 2, NO_LIMIT)));
-        DatasetResult result = WorkflowStub.fromTyped(workflow).getResult(DatasetResult.class);
+                WorkflowClient.start(workflow::label, request(5, new DatasetConfig(2, 2, NO_LIMIT)));
+        DatasetResult result = workers.result(workflow);
 
         assertThat(result.failedVideos()).isEqualTo(1);
         assertThat(steps.calls("readVideos"))
@@ -327,10 +320,10 @@ class DatasetWorkflowTest {
         int videos = 260;
         steps.behave(call -> corrupt(call, "v150"));
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset(ID);
+        LabellingJob workflow = workers.job(ID);
         WorkflowExecution execution =
-                WorkflowClient.start(workflow::labelDataset, request(videos, new DatasetConfig(30, 1000, NO_LIMIT)));
-        DatasetResult result = WorkflowStub.fromTyped(workflow).getResult(DatasetResult.class);
+                WorkflowClient.start(workflow::label, request(videos, new DatasetConfig(30, 1000, NO_LIMIT)));
+        DatasetResult result = workers.result(workflow);
 
         assertThat(steps.outcomes(result.outcomes()))
                 .map(VideoOutcome::position)

@@ -8,8 +8,8 @@ import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.released.DatasetWorkflow;
 import io.flowcut.workflows.testing.FakeSteps;
+import io.flowcut.workflows.testing.LabellingJob;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.temporal.activity.Activity;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Videos that are in work when a run of DatasetWorkflow continues as new. */
+/** Videos that are in work when a run of a labelling job continues as new. */
 @Timeout(300)
 @Tag("slow")
 class HandOverTest {
@@ -91,9 +91,9 @@ class HandOverTest {
     }
 
     /** Starts a dataset and fills its history with signals that change nothing, so that few videos are enough. */
-    private static String start(LabellingWorkers workers, DatasetWorkflow workflow) {
+    private static String start(LabellingWorkers workers, LabellingJob workflow) {
         BatchRequest paused = workers.client().newSignalWithStartRequest();
-        paused.add(workflow::labelDataset, request(VIDEOS, CONFIG));
+        paused.add(workflow::label, request(VIDEOS, CONFIG));
         paused.add(workflow::pause);
         String run = workers.client().signalWithStart(paused).getRunId();
         while (workers.client().fetchHistory(ID).getEvents().size() < EVENTS_BEFORE) {
@@ -122,9 +122,9 @@ class HandOverTest {
             }
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset(ID);
+        LabellingJob workflow = workers.job(ID);
         String first = start(workers, workflow);
-        DatasetResult result = WorkflowStub.fromTyped(workflow).getResult(DatasetResult.class);
+        DatasetResult result = workers.result(workflow);
 
         checkAllAreThere(result);
         assertThat(result.failures()).containsExactly(new FailedVideo("v7", "BadInput", "v7.mp4: is of no use"));
@@ -149,12 +149,12 @@ class HandOverTest {
             }
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset(ID);
+        LabellingJob workflow = workers.job(ID);
         start(workers, workflow);
         await(() -> steps.calls("flow").containsAll(stuck));
         WorkflowStub.fromTyped(workflow).cancel();
 
-        assertThatThrownBy(() -> WorkflowStub.fromTyped(workflow).getResult(DatasetResult.class))
+        assertThatThrownBy(() -> workers.result(workflow))
                 .isInstanceOf(WorkflowFailedException.class)
                 .hasCauseInstanceOf(CanceledFailure.class);
         assertThat(cancelled).containsExactlyInAnyOrderElementsOf(stuck);
@@ -170,7 +170,7 @@ class HandOverTest {
     void arePausedAndResumedWithTheirDataset(TestWorkflowEnvironment environment) {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         VideoWorkflow video = workers.client().newWorkflowStub(VideoWorkflow.class, ID + "/v3");
-        DatasetWorkflow[] workflow = new DatasetWorkflow[1];
+        LabellingJob[] workflow = new LabellingJob[1];
         steps.behave(call -> {
             if (call.toString().equals("flow v3 0")) {
                 workUntil(call, this::handedOver);
@@ -178,7 +178,7 @@ class HandOverTest {
                 await(() -> video.progress().state().equals("paused"));
             }
         });
-        workflow[0] = workers.dataset(ID);
+        workflow[0] = workers.job(ID);
         start(workers, workflow[0]);
         await(() -> steps.calls("flow").contains("flow v3 0"));
         await(() -> video.progress().state().equals("paused"));
@@ -188,7 +188,7 @@ class HandOverTest {
         assertThat(steps.calls("objects")).doesNotContain("objects v3 0");
         workflow[0].resume();
 
-        checkAllAreThere(WorkflowStub.fromTyped(workflow[0]).getResult(DatasetResult.class));
+        checkAllAreThere(workers.result(workflow[0]));
         assertThat(steps.calls("flow")).hasSize(VIDEOS);
     }
 
@@ -205,7 +205,7 @@ class HandOverTest {
                 video.pause();
             }
         });
-        DatasetWorkflow workflow = workers.dataset(ID);
+        LabellingJob workflow = workers.job(ID);
         start(workers, workflow);
         await(() -> steps.finished().stream().anyMatch(call -> call.toString().equals("flow v3 0"))
                 && video.progress().done() == 1
@@ -213,7 +213,7 @@ class HandOverTest {
         WorkflowStub.fromTyped(video).terminate("by the test");
 
         await(() -> steps.calls("exportMasks").size() == VIDEOS - 1);
-        DatasetResult result = resultAfterTermination(environment, workflow);
+        DatasetResult result = resultAfterTermination(environment, workers, workflow);
         checkAllAreThere(result);
         assertThat(result.failures()).isEmpty();
         assertThat(steps.calls("flow")).hasSize(VIDEOS + 1);
@@ -225,7 +225,8 @@ class HandOverTest {
      * Temporal's test server now and then keeps a lock on the skipping of time for what such a video was doing (sdk-java
      * issue 1138 is of that kind), and the hour would pass in real time. Then the lock is given back.
      */
-    private static DatasetResult resultAfterTermination(TestWorkflowEnvironment environment, DatasetWorkflow workflow) {
+    private static DatasetResult resultAfterTermination(
+            TestWorkflowEnvironment environment, LabellingWorkers workers, LabellingJob workflow) {
         TestServiceStubs service = TestServiceStubs.newServiceStubs(TestServiceStubsOptions.newBuilder()
                 .setChannel(environment.getWorkflowServiceStubs().getRawChannel())
                 .validateAndBuildWithDefaults());
@@ -245,7 +246,7 @@ class HandOverTest {
                 1,
                 TimeUnit.SECONDS);
         try {
-            return WorkflowStub.fromTyped(workflow).getResult(DatasetResult.class);
+            return workers.result(workflow);
         } finally {
             nudge.cancel(false);
             nudges.shutdownNow();

@@ -10,8 +10,8 @@ import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.released.DatasetWorkflow;
 import io.flowcut.workflows.testing.FakeSteps;
+import io.flowcut.workflows.testing.LabellingJob;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoEnd;
@@ -48,8 +48,8 @@ class RestartTest {
         AtomicBoolean terminated = new AtomicBoolean();
         steps.behave(call -> await(() -> terminated.get() || !call.step().equals("flow")));
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow first = workers.dataset("labels");
-        WorkflowClient.start(first::labelDataset, ONE_VIDEO);
+        LabellingJob first = workers.job("labels");
+        WorkflowClient.start(first::label, ONE_VIDEO);
         await(() -> steps.calls("flow").size() == 1);
         first.pause();
         VideoWorkflow video = workers.client().newWorkflowStub(VideoWorkflow.class, "labels/v0");
@@ -61,7 +61,7 @@ class RestartTest {
     }
 
     private VideoResult label(LabellingWorkers workers, DatasetRequest request) {
-        DatasetResult result = workers.dataset("labels").labelDataset(request);
+        DatasetResult result = workers.label("labels", request);
         return steps.outcomes(result.outcomes()).get(0).result().orElseThrow();
     }
 
@@ -114,7 +114,7 @@ class RestartTest {
         VideoEnd monday = VideoEnd.labelled(label(workers, ONE_VIDEO), GpuUse.NONE);
         steps.videosIn("file:/tuesday/", '2').behave(call -> {
             if (call.step().equals("flow")) {
-                DatasetWorkflow job = workers.client().newWorkflowStub(DatasetWorkflow.class, "labels");
+                LabellingJob job = workers.client().newWorkflowStub(LabellingJob.class, "labels");
                 job.videoEnded(monday.of(Optional.of("an earlier job")), null);
                 // As a video reports that an earlier release started.
                 job.videoEnded(monday, null);
@@ -127,9 +127,9 @@ class RestartTest {
     @Test
     void theStateOfItsInputsIsStillKnownWhenAJobHasContinuedAsNew(TestWorkflowEnvironment environment) {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow job = workers.client()
+        LabellingJob job = workers.client()
                 .newWorkflowStub(
-                        DatasetWorkflow.class,
+                        LabellingJob.class,
                         WorkflowOptions.newBuilder()
                                 .setTaskQueue(TaskQueues.CPU)
                                 .setWorkflowId("labels")
@@ -138,14 +138,12 @@ class RestartTest {
         steps.behave(call -> {
             if (steps.calls("probe").size() == 1 && call.step().equals("probe")) {
                 // The second pass is a new run.
-                workers.client()
-                        .newWorkflowStub(DatasetWorkflow.class, "labels")
-                        .retryFailed();
+                workers.client().newWorkflowStub(LabellingJob.class, "labels").retryFailed();
                 throw ErrorType.toFailure(FlowCutException.badInput("v0", "not copied yet"));
             }
         });
 
-        job.labelDataset(ONE_VIDEO);
+        job.label(ONE_VIDEO);
 
         assertThat(steps.calls("probe")).hasSize(2);
         Object inputs =

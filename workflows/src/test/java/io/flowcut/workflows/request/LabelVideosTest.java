@@ -6,30 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.LabelVideos;
-import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.testing.FakeRequests;
 import io.flowcut.workflows.testing.FakeSteps;
+import io.flowcut.workflows.testing.Histories;
 import io.flowcut.workflows.testing.LabellingWorkers;
-import io.flowcut.workflows.training.TrainingRequest;
 import io.temporal.activity.Activity;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowFailedException;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.client.WorkflowStub;
-import io.temporal.common.WorkflowExecutionHistory;
 import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.CanceledFailure;
 import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.testing.TestWorkflowExtension;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -52,10 +48,10 @@ class LabelVideosTest {
             TestWorkflowExtension.newBuilder().setDoNotStart(true).build();
 
     private final FakeSteps steps = new FakeSteps();
-    private final FakeRequests requests = new FakeRequests();
+    private final NotedRequests requests = new NotedRequests();
 
     /** Opens every request as one for some videos. */
-    static final class FakeRequests implements RequestActivities {
+    static final class NotedRequests extends FakeRequests {
         private final List<String> calls = new CopyOnWriteArrayList<>();
         private int videos = 2;
         private Runnable whilePublishing = () -> {};
@@ -74,9 +70,7 @@ class LabelVideosTest {
         public LabelResult publishLabels(StagedLabels labels) {
             calls.add("publish");
             whilePublishing.run();
-            LabelResult.Counts counts = new LabelResult.Counts(
-                    labels.result().videos(), 0, labels.result().frames(), 0, 0, 0);
-            return new LabelResult("done", counts, List.of(), List.of(), "file:/labels/annotations.json", "");
+            return super.publishLabels(labels);
         }
 
         @Override
@@ -88,25 +82,10 @@ class LabelVideosTest {
         public void discardLabels(OpenedLabels opened) {
             calls.add("discard");
         }
-
-        @Override
-        public AssemblyRequest openAssembly(Object request) {
-            throw new UnsupportedOperationException(AssembleRequest.class.getName());
-        }
-
-        @Override
-        public List<String> trackAssembly(Assembled dataset) {
-            throw new UnsupportedOperationException(AssembleRequest.class.getName());
-        }
-
-        @Override
-        public TrainingRequest openTraining(Object request) {
-            throw new UnsupportedOperationException(TrainingRequest.class.getName());
-        }
     }
 
     private LabelVideos start(TestWorkflowEnvironment environment) {
-        return LabellingWorkers.start(environment, steps, requests)
+        return LabellingWorkers.start(environment, requests, steps)
                 .client()
                 .newWorkflowStub(LabelVideos.class, options());
     }
@@ -206,7 +185,6 @@ class LabelVideosTest {
     @EnabledIfSystemProperty(named = "flowcut.record", matches = "true")
     void record(TestWorkflowEnvironment environment) throws IOException {
         start(environment).labelVideos(REQUEST);
-        WorkflowExecutionHistory history = environment.getWorkflowClient().fetchHistory("labels");
-        Files.writeString(Path.of("src/test/resources/histories/label-videos.json"), history.toJson(true) + "\n");
+        Histories.write("label-videos", environment.getWorkflowClient().fetchHistory("labels"));
     }
 }

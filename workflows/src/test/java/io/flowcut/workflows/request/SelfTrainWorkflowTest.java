@@ -17,6 +17,7 @@ import io.flowcut.workflows.api.TrainModel;
 import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.config.DatasetConfig;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RoundsConfig;
 import io.flowcut.workflows.config.Settings;
@@ -27,10 +28,12 @@ import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.SelfTrainActivities.Stages;
 import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
 import io.flowcut.workflows.testing.FakeSteps;
+import io.flowcut.workflows.testing.Histories;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingProgress;
 import io.flowcut.workflows.training.TrainingRequest;
+import io.temporal.activity.DynamicActivity;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowFailedException;
@@ -42,16 +45,11 @@ import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.testing.TestWorkflowExtension;
 import io.temporal.workflow.Workflow;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -77,6 +75,7 @@ class SelfTrainWorkflowTest {
         private final List<String> calls = new CopyOnWriteArrayList<>();
         private volatile String training = "quick";
         private volatile RoundsConfig rounds = RoundsConfig.DEFAULT;
+        private volatile NetworkConfig network = NetworkConfig.DEFAULT;
         private volatile int round;
 
         private static OpenedLabels labels(String folder) {
@@ -97,7 +96,7 @@ class SelfTrainWorkflowTest {
                             training,
                             "file:/loop/dataset",
                             "file:/loop/training",
-                            Settings.with(TrainingConfig.DEFAULT, Map.of("rounds", rounds)),
+                            Settings.with(TrainingConfig.DEFAULT, Map.of("rounds", rounds, "network", network)),
                             Optional.empty(),
                             false,
                             Optional.empty()),
@@ -216,8 +215,7 @@ class SelfTrainWorkflowTest {
         environment
                 .newWorker(TaskQueues.CPU, LabellingWorkers.patient().build())
                 .registerWorkflowImplementationTypes(SelfTrainImpl.class, FakeAssembly.class, FakeTraining.class);
-        SelfTrain workflow = LabellingWorkers.start(
-                        environment, new FakeSteps(), new LabelVideosTest.FakeRequests(), stages)
+        SelfTrain workflow = LabellingWorkers.start(environment, new FakeSteps(), stages)
                 .client()
                 .newWorkflowStub(
                         SelfTrain.class,
@@ -354,24 +352,17 @@ class SelfTrainWorkflowTest {
     @EnabledIfSystemProperty(named = "flowcut.record", matches = "true")
     void record(TestWorkflowEnvironment environment) throws IOException {
         runWithAPause(environment);
-        write("self-train", environment);
+        Histories.write("self-train", environment.getWorkflowClient().fetchHistory(ID));
     }
 
     @Test
     @EnabledIfSystemProperty(named = "flowcut.record", matches = "true")
     void recordASample(TestWorkflowEnvironment environment) throws IOException {
+        // The check of the weights is the only step on this queue.
+        environment.newWorker(TaskQueues.TRAINING).registerActivitiesImplementations((DynamicActivity)
+                arguments -> null);
+        stages.network = Settings.with(NetworkConfig.DEFAULT, Map.of("weights", "facebook/dinov2-small"));
         runOnASample(environment);
-        write("self-train-sample", environment);
-    }
-
-    private static void write(String name, TestWorkflowEnvironment environment) throws IOException {
-        try (OutputStream out = new GZIPOutputStream(
-                Files.newOutputStream(Path.of("src/test/resources/histories/" + name + ".json.gz")))) {
-            out.write(environment
-                    .getWorkflowClient()
-                    .fetchHistory(ID)
-                    .toJson(true)
-                    .getBytes(StandardCharsets.UTF_8));
-        }
+        Histories.write("self-train-sample", environment.getWorkflowClient().fetchHistory(ID));
     }
 }

@@ -6,16 +6,18 @@ import static io.flowcut.workflows.testing.LabellingWorkers.predicting;
 import static io.flowcut.workflows.testing.LabellingWorkers.request;
 import static io.flowcut.workflows.testing.LabellingWorkers.withNetwork;
 
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PromptsConfig;
-import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.released.DatasetWorkflow;
+import io.flowcut.workflows.error.RetryPolicy;
+import io.flowcut.workflows.upgrade.WrongWorker;
 import io.flowcut.workflows.video.Capacity;
+import io.flowcut.workflows.video.DeclaredStage;
 import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
@@ -26,35 +28,23 @@ import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowFailedException;
 import io.temporal.client.WorkflowStub;
 import io.temporal.common.WorkflowExecutionHistory;
+import io.temporal.failure.ApplicationFailure;
 import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.testing.TestWorkflowExtension;
 import io.temporal.worker.Worker;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Writes the histories that {@link ReplayTest} replays, together with the methods {@code record} of the tests of assembly
- * and training. No test: run them after a change that needs new histories, by
- *
- * <pre>./mvnw -pl workflows test -Dtest='HistoryRecorder,*WorkflowTest#record' -Dflowcut.record=true -Dtests=all</pre>
+ * Writes the {@link Histories} of a release, together with the methods {@code record*} of the other tests. CONTRIBUTING.md has the command.
  */
 @EnabledIfSystemProperty(named = "flowcut.record", matches = "true")
 class HistoryRecorder {
-    private static final Path FOLDER = Path.of("src", "test", "resources", "histories");
-
-    /** Characters from which on a history is compressed. */
-    private static final int LONG = 300_000;
-
     private static final PipelineConfig CONFIG = config(16, 2, DatasetConfig.DEFAULT);
 
     @RegisterExtension
@@ -62,18 +52,6 @@ class HistoryRecorder {
             TestWorkflowExtension.newBuilder().setDoNotStart(true).build();
 
     private final FakeSteps steps = new FakeSteps();
-
-    private static void write(String name, WorkflowExecutionHistory history) throws IOException {
-        Files.createDirectories(FOLDER);
-        String json = history.toJson(true) + "\n";
-        if (json.length() < LONG) {
-            Files.writeString(FOLDER.resolve(name + ".json"), json);
-            return;
-        }
-        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(FOLDER.resolve(name + ".json.gz")))) {
-            out.write(json.getBytes(StandardCharsets.UTF_8));
-        }
-    }
 
     private static VideoRequest videoRequest(PipelineConfig config) {
         return videoRequest(FakeSteps.video("v"), config);
@@ -89,7 +67,7 @@ class HistoryRecorder {
         steps.frames("v", 40);
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         workers.video(name).labelVideo(videoRequest(config));
-        write(name, workers.client().fetchHistory(name));
+        Histories.write(name, workers.client().fetchHistory(name));
     }
 
     @Test
@@ -107,7 +85,7 @@ class HistoryRecorder {
         steps.frames("v", 600).preferring(CONFIG.with(FixedConfig.WHOLE_VIDEO)).inParts("background");
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         workers.video("video-parts").labelVideo(videoRequest(CONFIG));
-        write("video-parts", workers.client().fetchHistory("video-parts"));
+        Histories.write("video-parts", workers.client().fetchHistory("video-parts"));
     }
 
     @Test
@@ -138,7 +116,7 @@ class HistoryRecorder {
         steps.frames("v", 40);
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         workers.video("video-prompted").labelVideo(videoRequest(prompted, detecting));
-        write("video-prompted", workers.client().fetchHistory("video-prompted"));
+        Histories.write("video-prompted", workers.client().fetchHistory("video-prompted"));
     }
 
     @Test
@@ -154,7 +132,7 @@ class HistoryRecorder {
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         workers.video("video-hosts").labelVideo(videoRequest(withNetwork(config(16, 1, DatasetConfig.DEFAULT))));
-        write("video-hosts", workers.client().fetchHistory("video-hosts"));
+        Histories.write("video-hosts", workers.client().fetchHistory("video-hosts"));
     }
 
     @Test
@@ -168,7 +146,7 @@ class HistoryRecorder {
         VideoWorkflow workflow = workers.video("video-lost-artifact");
         WorkflowExecution first = WorkflowClient.start(workflow::labelVideo, videoRequest(CONFIG));
         WorkflowStub.fromTyped(workflow).getResult(VideoResult.class);
-        write(
+        Histories.write(
                 "video-lost-artifact",
                 workers.runs("video-lost-artifact", first.getRunId()).get(0));
     }
@@ -200,14 +178,14 @@ class HistoryRecorder {
             WorkflowStub.fromTyped(workflow).getResult(VideoResult.class);
             throw new AssertionError("was not cancelled");
         } catch (WorkflowFailedException expected) {
-            write("video-cancelled", workers.client().fetchHistory("video-cancelled"));
+            Histories.write("video-cancelled", workers.client().fetchHistory("video-cancelled"));
         }
     }
 
     @Test
     void datasetOfTwoPagesWithAFailedVideoThatIsRetried(TestWorkflowEnvironment environment) throws IOException {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset("dataset");
+        LabellingJob workflow = workers.job("dataset");
         steps.behave(call -> {
             if (call.toString().equals("probe v1 0")) {
                 throw ErrorType.toFailure(FlowCutException.badInput("v1.mp4", "has no frames"));
@@ -216,17 +194,17 @@ class HistoryRecorder {
                 workflow.retryFailed();
             }
         });
-        WorkflowExecution first = WorkflowClient.start(workflow::labelDataset, request(5, new DatasetConfig(2, 3, 10)));
-        WorkflowStub.fromTyped(workflow).getResult(DatasetResult.class);
+        WorkflowExecution first = WorkflowClient.start(workflow::label, request(5, new DatasetConfig(2, 3, 10)));
+        workers.result(workflow);
         List<WorkflowExecutionHistory> runs = workers.runs("dataset", first.getRunId());
-        write("dataset-failed-video", runs.get(0));
-        write("dataset-retry", runs.get(1));
+        Histories.write("dataset-failed-video", runs.get(0));
+        Histories.write("dataset-retry", runs.get(1));
     }
 
     @Test
     void datasetThatHandsAVideoOver(TestWorkflowEnvironment environment) throws IOException {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset("dataset");
+        LabellingJob workflow = workers.job("dataset");
         steps.behave(call -> {
             if (call.toString().equals("flow v3 0")) {
                 while (steps.calls("recordOutcomes").isEmpty()) {
@@ -235,21 +213,20 @@ class HistoryRecorder {
                 }
             }
         });
-        WorkflowExecution first =
-                WorkflowClient.start(workflow::labelDataset, request(180, new DatasetConfig(4, 50, 10)));
-        WorkflowStub.fromTyped(workflow).getResult(DatasetResult.class);
+        WorkflowExecution first = WorkflowClient.start(workflow::label, request(180, new DatasetConfig(4, 50, 10)));
+        workers.result(workflow);
         List<WorkflowExecutionHistory> runs = workers.runs("dataset", first.getRunId());
-        write("dataset-hands-over", runs.get(0));
-        write("dataset-carried-video", runs.get(1));
+        Histories.write("dataset-hands-over", runs.get(0));
+        Histories.write("dataset-carried-video", runs.get(1));
     }
 
     @Test
     void datasetThatFollowsTheWorkers() throws IOException {
         try (TestWorkflowEnvironment environment = LabellingWorkers.environment(Capacity.countedBy(() -> 6))) {
             LabellingWorkers workers = LabellingWorkers.start(environment, steps.frames("v0", 80));
-            workers.dataset("dataset").labelDataset(request(3, 3, DatasetConfig.DEFAULT));
-            write("dataset-follows-workers", workers.client().fetchHistory("dataset"));
-            write("video-follows-workers", workers.client().fetchHistory("dataset/v0"));
+            workers.label("dataset", request(3, 3, DatasetConfig.DEFAULT));
+            Histories.write("dataset-follows-workers", workers.client().fetchHistory("dataset"));
+            Histories.write("video-follows-workers", workers.client().fetchHistory("dataset/v0"));
         }
     }
 
@@ -257,8 +234,8 @@ class HistoryRecorder {
     void videoWhoseProbeIsDivided() throws IOException {
         try (TestWorkflowEnvironment environment = LabellingWorkers.environment(Capacity.countedBy(() -> 2))) {
             LabellingWorkers workers = LabellingWorkers.start(environment, steps.probedInParts(6));
-            workers.dataset("dataset").labelDataset(request(1, 3, DatasetConfig.DEFAULT));
-            write("video-divided-probe", workers.client().fetchHistory("dataset/v0"));
+            workers.label("dataset", request(1, 3, DatasetConfig.DEFAULT));
+            Histories.write("video-divided-probe", workers.client().fetchHistory("dataset/v0"));
         }
     }
 
@@ -271,17 +248,60 @@ class HistoryRecorder {
             }
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow workflow = workers.dataset("dataset-paused");
-        WorkflowClient.start(workflow::labelDataset, request(3, new DatasetConfig(2, 50, 10)));
+        LabellingJob workflow = workers.job("dataset");
+        WorkflowClient.start(workflow::label, request(3, new DatasetConfig(2, 50, 10)));
         await(() -> steps.calls("flow").size() == 2);
         workflow.pause();
-        for (String child : List.of("dataset-paused/v0", "dataset-paused/v1")) {
+        for (String child : List.of("dataset/v0", "dataset/v1")) {
             VideoWorkflow video = workers.client().newWorkflowStub(VideoWorkflow.class, child);
             await(() -> video.progress().state().equals("paused"));
         }
         resumed.countDown();
         workflow.resume();
-        WorkflowStub.fromTyped(workflow).getResult(DatasetResult.class);
-        write("dataset-paused", workers.client().fetchHistory("dataset-paused"));
+        workers.result(workflow);
+        Histories.write("dataset-paused", workers.client().fetchHistory("dataset"));
+    }
+
+    @Test
+    void datasetThatBeginsAgainForALostArtifact(TestWorkflowEnvironment environment) throws IOException {
+        steps.behave(call -> {
+            if (call.step().equals("assemble") && steps.calls("assemble").size() == 1) {
+                throw ErrorType.toFailure(FlowCutException.lost("objects/ab", "missing", null));
+            }
+        });
+        LabellingWorkers workers = LabellingWorkers.start(environment, steps);
+        LabellingJob job = workers.job("dataset");
+        WorkflowExecution first = WorkflowClient.start(job::label, request(2, DatasetConfig.DEFAULT));
+        workers.result(job);
+        Histories.write(
+                "dataset-lost-artifact",
+                workers.runs("dataset", first.getRunId()).get(0));
+    }
+
+    @Test
+    void videoWhoseStepsAreRefusedWhileOthersFinish() throws IOException {
+        steps.frames("v", 16 * 12).behave(call -> {
+            if (call.step().equals("flow")
+                    && call.first() % 32 == 0
+                    && steps.calls("flow").size() < 30) {
+                throw WrongWorker.failure("EstimateFlow", "waits for a worker with the model");
+            }
+        });
+        try (TestWorkflowEnvironment environment = LabellingWorkers.environment()) {
+            LabellingWorkers workers = LabellingWorkers.start(environment, steps);
+            workers.video("video").labelVideo(videoRequest(withNetwork(config(16, 8, DatasetConfig.DEFAULT))));
+            Histories.write("video-refused", workers.client().fetchHistory("video"));
+        }
+    }
+
+    @Test
+    void videoWhoseLongStageOutlivesManyHosts(TestWorkflowEnvironment environment) throws IOException {
+        steps.declaring(new DeclaredStage("spots", TaskQueues.CPU), new DeclaredStage("paths", TaskQueues.GPU));
+        steps.behave(call -> {
+            if (call.step().equals("paths") && steps.calls("paths").size() <= 12) {
+                throw ApplicationFailure.newFailure("the worker stops", RetryPolicy.WORKER_STOPPING);
+            }
+        });
+        videoOfThreeChunks("video-many-hosts", CONFIG, environment);
     }
 }

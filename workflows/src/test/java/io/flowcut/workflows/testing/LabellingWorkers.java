@@ -1,6 +1,7 @@
 package io.flowcut.workflows.testing;
 
 import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.FeaturesConfig;
@@ -8,10 +9,7 @@ import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
-import io.flowcut.workflows.released.AssemblyWorkflowImpl;
-import io.flowcut.workflows.released.DatasetWorkflow;
-import io.flowcut.workflows.released.DatasetWorkflowImpl;
-import io.flowcut.workflows.released.TrainingWorkflowImpl;
+import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
 import io.flowcut.workflows.request.SelfTrainImpl;
@@ -23,6 +21,7 @@ import io.flowcut.workflows.video.VideoWorkflowImpl;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowOptions;
+import io.temporal.client.WorkflowStub;
 import io.temporal.common.WorkflowExecutionHistory;
 import io.temporal.common.interceptors.WorkerInterceptor;
 import io.temporal.testing.TestEnvironmentOptions;
@@ -44,9 +43,11 @@ public final class LabellingWorkers {
     public static final int MOST_PREEMPTIONS = 3;
 
     private final TestWorkflowEnvironment environment;
+    private final FakeRequests requests;
 
-    private LabellingWorkers(TestWorkflowEnvironment environment) {
+    private LabellingWorkers(TestWorkflowEnvironment environment, FakeRequests requests) {
         this.environment = environment;
+        this.requests = requests;
     }
 
     /**
@@ -64,14 +65,19 @@ public final class LabellingWorkers {
      * @param more activities beside the steps
      */
     public static LabellingWorkers start(TestWorkflowEnvironment environment, FakeSteps steps, Object... more) {
+        return start(environment, new FakeRequests(), steps, more);
+    }
+
+    /** Starts workers that open and publish jobs in the given way. */
+    public static LabellingWorkers start(
+            TestWorkflowEnvironment environment, FakeRequests requests, FakeSteps steps, Object... more) {
         WorkerOptions options = patient()
                 .setMaxHeartbeatThrottleInterval(Duration.ofMillis(50))
                 .setDefaultHeartbeatThrottleInterval(Duration.ofMillis(50))
                 .build();
         Worker cpu = environment.newWorker(TaskQueues.CPU, options);
-        cpu.registerWorkflowImplementationTypes(
-                VideoWorkflowImpl.class, DatasetWorkflowImpl.class, LabelVideosImpl.class);
-        cpu.registerActivitiesImplementations(steps);
+        cpu.registerWorkflowImplementationTypes(VideoWorkflowImpl.class, LabelVideosImpl.class);
+        cpu.registerActivitiesImplementations(steps, requests);
         cpu.registerActivitiesImplementations(more);
         for (String queue : List.of(TaskQueues.GPU, TaskQueues.ON_DEMAND, FakeSteps.HOST)) {
             Worker worker = environment.newWorker(queue, options);
@@ -79,7 +85,7 @@ public final class LabellingWorkers {
             worker.registerActivitiesImplementations(more);
         }
         environment.start();
-        return new LabellingWorkers(environment);
+        return new LabellingWorkers(environment, requests);
     }
 
     public WorkflowClient client() {
@@ -90,8 +96,20 @@ public final class LabellingWorkers {
         return client().newWorkflowStub(VideoWorkflow.class, options(workflowId));
     }
 
-    public DatasetWorkflow dataset(String workflowId) {
-        return client().newWorkflowStub(DatasetWorkflow.class, options(workflowId));
+    public LabellingJob job(String workflowId) {
+        return client().newWorkflowStub(LabellingJob.class, options(workflowId));
+    }
+
+    /** Runs a job, and returns the labels that it published. */
+    public DatasetResult label(String workflowId, DatasetRequest request) {
+        job(workflowId).label(request);
+        return requests.published();
+    }
+
+    /** Waits for a job that was started, and returns the labels that it published. */
+    public DatasetResult result(LabellingJob job) {
+        WorkflowStub.fromTyped(job).getResult(LabelResult.class);
+        return requests.published();
     }
 
     private static WorkflowOptions options(String workflowId) {
@@ -118,9 +136,6 @@ public final class LabellingWorkers {
             Worker worker = environment.newWorker(TaskQueues.CPU, patient().build());
             worker.registerWorkflowImplementationTypes(
                     VideoWorkflowImpl.class,
-                    DatasetWorkflowImpl.class,
-                    AssemblyWorkflowImpl.class,
-                    TrainingWorkflowImpl.class,
                     AssembleDatasetImpl.class,
                     SelfTrainImpl.class,
                     TrainModelImpl.class,

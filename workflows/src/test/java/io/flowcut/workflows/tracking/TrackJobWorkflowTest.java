@@ -3,13 +3,12 @@ package io.flowcut.workflows.tracking;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.testing.Histories;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.temporal.client.WorkflowOptions;
 import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.worker.Worker;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -65,9 +64,7 @@ class TrackJobWorkflowTest {
     void record() throws IOException {
         try (TestWorkflowEnvironment environment = LabellingWorkers.environment()) {
             track(environment, Duration.ZERO, Duration.ofSeconds(5));
-            Files.writeString(
-                    Path.of("src/test/resources/histories/track-job.json"),
-                    environment.getWorkflowClient().fetchHistory("tracking").toJson(true) + "\n");
+            Histories.write("track-job", environment.getWorkflowClient().fetchHistory("tracking"));
         }
     }
 }

@@ -54,6 +54,13 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
     volatile long validationSegments = 5;
     volatile Optional<RoundState> kept = Optional.empty();
 
+    volatile PublishRequest published;
+
+    /** The round whose model was published. */
+    RoundResult bestRound() {
+        return published.rounds().get(published.best() - 1);
+    }
+
     static ArtifactRef ref(String name) {
         return new ArtifactRef("file:/store/" + name, "x", String.format("%064x", name.hashCode() & 0xFFFF), 1);
     }
@@ -144,6 +151,7 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
     @Override
     public String publishModel(PublishRequest request) {
         calls.add("publish " + request.best());
+        published = request;
         return request.output() + "model/";
     }
 

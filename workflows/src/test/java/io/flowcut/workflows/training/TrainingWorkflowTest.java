@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
+import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.RoundsConfig;
@@ -14,8 +15,9 @@ import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.released.TrainingWorkflow;
-import io.flowcut.workflows.released.TrainingWorkflowImpl;
+import io.flowcut.workflows.request.TrainModelImpl;
+import io.flowcut.workflows.testing.FakeRequests;
+import io.flowcut.workflows.testing.Histories;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
@@ -27,9 +29,9 @@ import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.testing.TestWorkflowExtension;
 import io.temporal.worker.Worker;
 import io.temporal.worker.WorkerOptions;
+import io.temporal.workflow.WorkflowInterface;
+import io.temporal.workflow.WorkflowMethod;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,20 +55,27 @@ class TrainingWorkflowTest {
 
     private final FakeTraining steps = new FakeTraining();
 
-    private TrainingWorkflow start(TestWorkflowEnvironment environment) {
+    /** The public workflow with the request that {@link FakeRequests} opens. */
+    @WorkflowInterface
+    public interface TrainModel extends TrainingControls {
+        @WorkflowMethod
+        TrainResult trainModel(TrainingRequest request);
+    }
+
+    private TrainModel start(TestWorkflowEnvironment environment) {
         WorkerOptions options = LabellingWorkers.patient()
                 .setMaxHeartbeatThrottleInterval(Duration.ofMillis(50))
                 .setDefaultHeartbeatThrottleInterval(Duration.ofMillis(50))
                 .build();
         Worker cpu = environment.newWorker(TaskQueues.CPU, options);
-        cpu.registerWorkflowImplementationTypes(TrainingWorkflowImpl.class);
-        cpu.registerActivitiesImplementations(steps);
+        cpu.registerWorkflowImplementationTypes(TrainModelImpl.class);
+        cpu.registerActivitiesImplementations(steps, new FakeRequests());
         environment.newWorker(TaskQueues.TRAINING, options).registerActivitiesImplementations(steps);
         environment.start();
         return environment
                 .getWorkflowClient()
                 .newWorkflowStub(
-                        TrainingWorkflow.class,
+                        TrainModel.class,
                         WorkflowOptions.newBuilder()
                                 .setTaskQueue(TaskQueues.CPU)
                                 .setWorkflowId("training")
@@ -104,13 +113,13 @@ class TrainingWorkflowTest {
     @Test
     void trainsWithValidationsAndKeepsTheBestModel(TestWorkflowEnvironment environment) {
         steps.figure = request -> request.step() == 40 ? 0.9 : 0.5;
-        TrainingWorkflow workflow = start(environment);
-        TrainingResult result = workflow.trainModel(request(100, 20, 0, 1));
-        assertThat(result.bestRound().model().step()).isEqualTo(40);
-        assertThat(result.bestRound().steps()).isEqualTo(100);
-        assertThat(result.bestRound().early()).isFalse();
-        assertThat(result.bestRound().last().orElseThrow().step()).isEqualTo(100);
-        assertThat(result.modelUri()).isEqualTo("file:/out/model/");
+        TrainModel workflow = start(environment);
+        TrainResult result = workflow.trainModel(request(100, 20, 0, 1));
+        assertThat(steps.bestRound().model().step()).isEqualTo(40);
+        assertThat(steps.bestRound().steps()).isEqualTo(100);
+        assertThat(steps.bestRound().early()).isFalse();
+        assertThat(steps.bestRound().last().orElseThrow().step()).isEqualTo(100);
+        assertThat(result.model()).isEqualTo("file:/out/model/");
         assertThat(result.runUrl()).contains("http://mlflow/run");
         assertThat(steps.calls)
                 .startsWith("open", "prepare 1", "train 1 0-20", "validate 20")
@@ -126,8 +135,8 @@ class TrainingWorkflowTest {
     void theModelWithTheBestApIsKeptAlthoughAnotherHasTheSameAp50(TestWorkflowEnvironment environment) {
         steps.figure = request -> 1.0;
         steps.ap = request -> Optional.of(request.step() == 40 ? 0.97 : 0.65);
-        TrainingResult result = start(environment).trainModel(request(60, 20, 0, 1));
-        assertThat(result.bestRound().model().step()).isEqualTo(40);
+        start(environment).trainModel(request(60, 20, 0, 1));
+        assertThat(steps.bestRound().model().step()).isEqualTo(40);
     }
 
     private static TrainingRequest withChampion(TrainingRequest request) {
@@ -141,7 +150,7 @@ class TrainingWorkflowTest {
                 new Validation(0, 0, 1, 0.8, 7, Optional.empty()),
                 new Validation(0, 0, 1, 0.6, 7, Optional.empty()),
                 List.of("a doubt"));
-        TrainingResult result = start(environment).trainModel(withChampion(request(40, 20, 0, 1)));
+        TrainResult result = start(environment).trainModel(withChampion(request(40, 20, 0, 1)));
         assertThat(steps.calls).endsWith("publish 1", "contest with file:/store/model-1-20", "FINISHED");
         assertThat(result.contest()).contains(new ContestScores(0.8, 0.6, "3", 7));
         assertThat(steps.trackedContest.flatMap(Contest::scores)).isEqualTo(result.contest());
@@ -153,7 +162,7 @@ class TrainingWorkflowTest {
         steps.contest = open -> {
             throw ErrorType.toFailure(FlowCutException.missingModel(open.folder(), "no model.json"));
         };
-        TrainingResult result = start(environment).trainModel(withChampion(request(20, 0, 0, 1)));
+        TrainResult result = start(environment).trainModel(withChampion(request(20, 0, 0, 1)));
         assertThat(result.contest()).isEmpty();
         assertThat(steps.trackedContest.orElseThrow().obstacle()).contains("no model.json");
     }
@@ -162,10 +171,10 @@ class TrainingWorkflowTest {
     void whenTheLastValidationVideoExpiresTheLastModelIsKeptWithoutMetrics(TestWorkflowEnvironment environment) {
         steps.segments = request -> request.step() < 40 ? 3 : 0;
         steps.warnings = List.of("left out of the validation");
-        TrainingResult result = start(environment).trainModel(withChampion(request(60, 20, 1, 2)));
-        assertThat(result.rounds()).hasSize(1);
-        assertThat(result.bestRound().model().step()).isEqualTo(60);
-        assertThat(result.bestRound().model().validation()).isEmpty();
+        TrainResult result = start(environment).trainModel(withChampion(request(60, 20, 1, 2)));
+        assertThat(steps.published.rounds()).hasSize(1);
+        assertThat(steps.bestRound().model().step()).isEqualTo(60);
+        assertThat(steps.bestRound().model().validation()).isEmpty();
         assertThat(result.warnings()).containsExactly("left out of the validation");
         assertThat(steps.trackedContest.orElseThrow().obstacle()).contains("no validation videos");
     }
@@ -173,10 +182,10 @@ class TrainingWorkflowTest {
     @Test
     void endsEarlyWhenValidationGetsNoBetter(TestWorkflowEnvironment environment) {
         steps.figure = request -> request.step() <= 40 ? request.step() / 100.0 : 0.3;
-        TrainingResult result = start(environment).trainModel(request(1000, 20, 3, 1));
-        assertThat(result.bestRound().early()).isTrue();
-        assertThat(result.bestRound().steps()).isEqualTo(100);
-        assertThat(result.bestRound().model().step()).isEqualTo(40);
+        start(environment).trainModel(request(1000, 20, 3, 1));
+        assertThat(steps.bestRound().early()).isTrue();
+        assertThat(steps.bestRound().steps()).isEqualTo(100);
+        assertThat(steps.bestRound().model().step()).isEqualTo(40);
     }
 
     @Test
@@ -186,26 +195,26 @@ class TrainingWorkflowTest {
         TrainingConfig checked =
                 Settings.with(plain.config(), Map.of("rounds", new RoundsConfig(5, 0.5, 0.3, 0.55, false, 0)));
 
-        TrainingResult result = start(environment).trainModel(Settings.with(plain, Map.of("config", checked)));
+        TrainResult result = start(environment).trainModel(Settings.with(plain, Map.of("config", checked)));
 
-        assertThat(result.rounds()).extracting(RoundResult::steps).containsExactly(80L, 80L);
-        assertThat(result.bestRound().model().step()).isEqualTo(20);
+        assertThat(steps.published.rounds()).extracting(RoundResult::steps).containsExactly(80L, 80L);
+        assertThat(steps.bestRound().model().step()).isEqualTo(20);
         assertThat(result.warnings()).singleElement().asString().contains("fails its check", "0.40");
     }
 
     @Test
     void legsThatEndByThemselvesGoOn(TestWorkflowEnvironment environment) {
         steps.legSteps = 30;
-        TrainingResult result = start(environment).trainModel(request(100, 0, 0, 1));
-        assertThat(result.bestRound().steps()).isEqualTo(100);
+        start(environment).trainModel(request(100, 0, 0, 1));
+        assertThat(steps.bestRound().steps()).isEqualTo(100);
         assertThat(steps.calls).contains("train 1 0-100", "train 1 30-100", "train 1 60-100", "train 1 90-100");
     }
 
     @Test
     void halvesTheRateTwiceWhenTheLossIsNotFinite(TestWorkflowEnvironment environment) {
         steps.bad.set(2);
-        TrainingResult result = start(environment).trainModel(request(40, 0, 0, 1));
-        assertThat(result.bestRound().setbacks()).isEqualTo(2);
+        start(environment).trainModel(request(40, 0, 0, 1));
+        assertThat(steps.bestRound().setbacks()).isEqualTo(2);
         assertThat(steps.rates).containsExactly(1.0, 0.5, 0.25);
         assertThat(steps.calls).contains("train 1 0-40", "train 1 20-40");
     }
@@ -213,7 +222,7 @@ class TrainingWorkflowTest {
     @Test
     void failsWithItsCauseWhenTheLossIsNeverFinite(TestWorkflowEnvironment environment) {
         steps.bad.set(3);
-        TrainingWorkflow workflow = start(environment);
+        TrainModel workflow = start(environment);
         assertThatThrownBy(() -> workflow.trainModel(request(40, 0, 0, 1)))
                 .isInstanceOf(WorkflowFailedException.class)
                 .satisfies(thrown -> assertThat(FailureCause.of(thrown))
@@ -231,9 +240,9 @@ class TrainingWorkflowTest {
         steps.figure = request -> request.data().uri().equals("file:/data/")
                 ? 0.4
                 : request.data().uri().endsWith("rounds/2/") ? 0.6 : 0.5;
-        TrainingResult result = start(environment).trainModel(request(20, 0, 0, 5));
-        assertThat(result.rounds()).extracting(RoundResult::counts).containsExactly(true, true, false);
-        assertThat(result.best()).isEqualTo(2);
+        TrainResult result = start(environment).trainModel(request(20, 0, 0, 5));
+        assertThat(steps.published.rounds()).extracting(RoundResult::counts).containsExactly(true, true, false);
+        assertThat(result.round()).isEqualTo(2);
         assertThat(steps.calls)
                 .contains("predict 2 from file:/store/model-1-20", "predict 3 from file:/store/model-2-20", "publish 2")
                 .doesNotContain("prepare 4");
@@ -242,7 +251,7 @@ class TrainingWorkflowTest {
     @Test
     void roundsNeedSomethingToValidateOn(TestWorkflowEnvironment environment) {
         steps.validationSegments = 0;
-        TrainingWorkflow workflow = start(environment);
+        TrainModel workflow = start(environment);
         assertThatThrownBy(() -> workflow.trainModel(request(20, 0, 0, 2)))
                 .satisfies(thrown ->
                         assertThat(FailureCause.of(thrown).message()).contains("keeps nothing for validation"));
@@ -251,9 +260,9 @@ class TrainingWorkflowTest {
     @Test
     void withoutValidationTheLastModelIsKept(TestWorkflowEnvironment environment) {
         steps.validationSegments = 0;
-        TrainingResult result = start(environment).trainModel(request(100, 20, 2, 1));
-        assertThat(result.bestRound().model().step()).isEqualTo(100);
-        assertThat(result.bestRound().model().validation()).isEmpty();
+        start(environment).trainModel(request(100, 20, 2, 1));
+        assertThat(steps.bestRound().model().step()).isEqualTo(100);
+        assertThat(steps.bestRound().model().validation()).isEmpty();
         assertThat(steps.calls).contains("train 1 0-100").doesNotContain("validate 100");
     }
 
@@ -262,16 +271,16 @@ class TrainingWorkflowTest {
         // Killed between the leg to step 40 and its validation.
         RoundState start = RoundState.start(1, 5);
         steps.kept = Optional.of(start.advanced(40, Optional.of(FakeTraining.ref("c")), Optional.empty()));
-        TrainingResult result = start(environment).trainModel(request(60, 20, 0, 1));
+        start(environment).trainModel(request(60, 20, 0, 1));
         assertThat(steps.calls.subList(2, 6))
                 .containsExactly("train 1 40-40", "validate 40", "train 1 40-60", "validate 60");
-        assertThat(result.bestRound().startedMillis()).isEqualTo(5);
+        assertThat(steps.bestRound().startedMillis()).isEqualTo(5);
     }
 
     @Test
     void aPauseKeepsACheckpointAndResumes(TestWorkflowEnvironment environment) {
         steps.waitsAt = 37;
-        TrainingWorkflow workflow = start(environment);
+        TrainModel workflow = start(environment);
         WorkflowClient.start(workflow::trainModel, request(100, 0, 0, 1));
         await(() -> steps.calls.contains("train 1 0-100"));
         workflow.pause();
@@ -279,15 +288,15 @@ class TrainingWorkflowTest {
         assertThat(workflow.progress().state()).isEqualTo("paused");
         steps.waitsAt = Long.MAX_VALUE;
         workflow.resume();
-        TrainingResult result = WorkflowStub.fromTyped(workflow).getResult(TrainingResult.class);
-        assertThat(result.bestRound().steps()).isEqualTo(100);
+        WorkflowStub.fromTyped(workflow).getResult(TrainResult.class);
+        assertThat(steps.bestRound().steps()).isEqualTo(100);
         assertThat(steps.calls).contains("train 1 37-100");
     }
 
     @Test
     void aCancelledTrainingEndsAsCancelledAndTellsTheTrackingServer(TestWorkflowEnvironment environment) {
         steps.waitsAt = 37;
-        TrainingWorkflow workflow = start(environment);
+        TrainModel workflow = start(environment);
         WorkflowClient.start(workflow::trainModel, request(100, 0, 0, 1));
         await(() -> steps.calls.contains("train 1 0-100"));
         WorkflowStub stub = WorkflowStub.fromTyped(workflow);
@@ -295,9 +304,9 @@ class TrainingWorkflowTest {
         await(() -> environment.getWorkflowClient().fetchHistory("training").getEvents().stream()
                         .filter(HistoryEvent::hasActivityTaskCompletedEventAttributes)
                         .count()
-                == 3);
+                == 4);
         stub.cancel();
-        assertThatThrownBy(() -> stub.getResult(TrainingResult.class))
+        assertThatThrownBy(() -> stub.getResult(TrainResult.class))
                 .isInstanceOf(WorkflowFailedException.class)
                 .hasCauseInstanceOf(CanceledFailure.class);
         assertThat(steps.calls.get(steps.calls.size() - 1)).startsWith("KILLED ");
@@ -308,9 +317,9 @@ class TrainingWorkflowTest {
     @Tag("slow")
     void aLongTrainingContinuesAsNew(TestWorkflowEnvironment environment) {
         steps.legSteps = 1;
-        TrainingWorkflow workflow = start(environment);
-        TrainingResult result = workflow.trainModel(request(300, 0, 0, 1));
-        assertThat(result.bestRound().steps()).isEqualTo(300);
+        TrainModel workflow = start(environment);
+        workflow.trainModel(request(300, 0, 0, 1));
+        assertThat(steps.bestRound().steps()).isEqualTo(300);
         assertThat(environment.getWorkflowClient().fetchHistory("training").getEvents())
                 .hasSizeLessThan(2000);
         assertThat(steps.calls.stream().filter(call -> call.startsWith("train ")))
@@ -333,17 +342,24 @@ class TrainingWorkflowTest {
         steps.bad.set(1);
         steps.waitsAt = 37;
         steps.figure = request -> request.data().uri().equals("file:/data/") ? 0.4 : 0.3;
-        TrainingWorkflow workflow = start(environment);
+        TrainModel workflow = start(environment);
         WorkflowClient.start(workflow::trainModel, request(60, 40, 5, 2));
         await(() -> steps.calls.contains("train 1 20-40"));
         workflow.pause();
         await(() -> workflow.training().step() == 37);
         steps.waitsAt = Long.MAX_VALUE;
         workflow.resume();
-        WorkflowStub.fromTyped(workflow).getResult(TrainingResult.class);
-        Files.writeString(
-                Path.of("src", "test", "resources", "histories", "training.json"),
-                environment.getWorkflowClient().fetchHistory("training").toJson(true) + "\n");
+        WorkflowStub.fromTyped(workflow).getResult(TrainResult.class);
+        Histories.write("training", environment.getWorkflowClient().fetchHistory("training"));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "flowcut.record", matches = "true")
+    void recordAContest(TestWorkflowEnvironment environment) throws IOException {
+        steps.figure = request -> 1.0;
+        steps.ap = request -> Optional.of(request.step() == 40 ? 0.97 : 0.65);
+        start(environment).trainModel(withChampion(request(60, 20, 0, 1)));
+        Histories.write("training-contest", environment.getWorkflowClient().fetchHistory("training"));
     }
 
     private static void await(BooleanSupplier condition) {

@@ -14,11 +14,10 @@ import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Settings;
-import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.released.DatasetWorkflow;
 import io.flowcut.workflows.testing.FakeSteps;
+import io.flowcut.workflows.testing.LabellingJob;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoResult;
@@ -105,15 +104,14 @@ class NewerWorkerTest {
             }
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
-        DatasetWorkflow job = workers.dataset("job");
-        WorkflowClient.start(job::labelDataset, request(1, DatasetConfig.DEFAULT));
+        LabellingJob job = workers.job("job");
+        WorkflowClient.start(job::label, request(1, DatasetConfig.DEFAULT));
 
         environment.sleep(Duration.ofDays(1));
         await(() -> "waits for a newer worker that knows \"detector\"".equals(waiting("job/v0")));
         upgraded.set(true);
 
-        assertThat(WorkflowStub.fromTyped(job).getResult(DatasetResult.class).failedVideos())
-                .isZero();
+        assertThat(workers.result(job).failedVideos()).isZero();
         assertThat(steps.calls("flow")).hasSizeBetween(51, 100);
         assertThat(steps.calls()).allMatch(call -> call.attempt() == 1);
         assertThat(waiting("job/v0")).isEqualTo("");

@@ -4,14 +4,12 @@ import static io.flowcut.workflows.testing.LabellingWorkers.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.workflows.config.DatasetConfig;
-import io.flowcut.workflows.dataset.DatasetResult;
-import io.flowcut.workflows.released.DatasetWorkflow;
 import io.flowcut.workflows.testing.FakeSteps;
+import io.flowcut.workflows.testing.LabellingJob;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.temporal.activity.Activity;
 import io.temporal.api.history.v1.HistoryEvent;
 import io.temporal.client.WorkflowClient;
-import io.temporal.client.WorkflowStub;
 import io.temporal.testing.TestWorkflowEnvironment;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -37,17 +35,19 @@ class CapacityTest {
     @AutoClose
     private TestWorkflowEnvironment environment = LabellingWorkers.environment(Capacity.countedBy(slots::get));
 
+    private LabellingWorkers workers;
+
     /** Starts a job whose chunks stay in work until it is finished. */
-    private DatasetWorkflow start(int videos, DatasetConfig config) {
-        DatasetWorkflow job = LabellingWorkers.start(environment, steps).dataset(ID);
-        WorkflowClient.start(job::labelDataset, LabellingWorkers.request(videos, 3, config));
+    private LabellingJob start(int videos, DatasetConfig config) {
+        workers = LabellingWorkers.start(environment, steps);
+        LabellingJob job = workers.job(ID);
+        WorkflowClient.start(job::label, LabellingWorkers.request(videos, 3, config));
         return job;
     }
 
-    private void finish(DatasetWorkflow job) throws Exception {
+    private void finish(LabellingJob job) throws Exception {
         released.countDown();
-        assertThat(WorkflowStub.fromTyped(job).getResult(DatasetResult.class).failedVideos())
-                .isZero();
+        assertThat(workers.result(job).failedVideos()).isZero();
         LabellingWorkers.replay(environment.getWorkflowClient().fetchHistory(ID));
         LabellingWorkers.replay(environment.getWorkflowClient().fetchHistory(ID + "/v0"));
     }
@@ -56,7 +56,7 @@ class CapacityTest {
     @Tag("slow")
     @Tag("extended")
     void clipsAreOfferedForTwiceTheSlotsAndForWorkersThatJoinWhileNoneEnds() throws Exception {
-        DatasetWorkflow job = start(14, DatasetConfig.DEFAULT);
+        LabellingJob job = start(14, DatasetConfig.DEFAULT);
         await(() -> steps.calls("flow").size() == 8);
         assertThat(job.runningVideos()).hasSize(8);
 
@@ -72,7 +72,7 @@ class CapacityTest {
     void twoRecordingsShareTheSlots() throws Exception {
         slots.set(5);
         steps.frames("v0", 16 * 8).frames("v1", 16 * 8);
-        DatasetWorkflow job = start(2, DatasetConfig.DEFAULT);
+        LabellingJob job = start(2, DatasetConfig.DEFAULT);
         await(() -> steps.calls("flow").size() == 10);
 
         finish(job);
@@ -82,7 +82,7 @@ class CapacityTest {
     @Test
     void theProbeOfALongRecordingFillsTheSlotsAndEndsAfterAllItsParts() throws Exception {
         steps.probedInParts(11);
-        DatasetWorkflow job = start(1, DatasetConfig.DEFAULT);
+        LabellingJob job = start(1, DatasetConfig.DEFAULT);
 
         await(() -> steps.calls("probePart").size() == 8);
         assertThat(steps.calls("probe")).isEmpty();
@@ -95,7 +95,7 @@ class CapacityTest {
     @Test
     void aParallelismThatTheUserChoseIsKept() throws Exception {
         steps.frames("v0", 16 * 5);
-        DatasetWorkflow job = start(2, new DatasetConfig(1, 50, 0));
+        LabellingJob job = start(2, new DatasetConfig(1, 50, 0));
         await(() -> steps.calls("flow").size() == 3);
 
         finish(job);
@@ -107,7 +107,7 @@ class CapacityTest {
         environment.close();
         environment = LabellingWorkers.environment();
         steps.frames("v0", 16 * 5).frames("v1", 16 * 5);
-        DatasetWorkflow job = start(3, DatasetConfig.DEFAULT);
+        LabellingJob job = start(3, DatasetConfig.DEFAULT);
         await(() -> steps.calls("flow").size() == 6);
 
         finish(job);

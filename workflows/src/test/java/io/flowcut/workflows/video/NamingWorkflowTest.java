@@ -9,8 +9,8 @@ import io.flowcut.workflows.config.DatasetConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.dataset.DatasetRequest;
-import io.flowcut.workflows.released.DatasetWorkflow;
 import io.flowcut.workflows.testing.FakeSteps;
+import io.flowcut.workflows.testing.LabellingJob;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.flowcut.workflows.video.ClassActivities.NamingRequest;
 import io.temporal.activity.Activity;
@@ -96,10 +96,10 @@ class NamingWorkflowTest {
                 names, examples, clusters, "siglip", "", 0.5, false, Optional.of(FakeSteps.ref("classes")));
         PipelineConfig config =
                 LabellingWorkers.config(16, 1, DatasetConfig.DEFAULT).with(classes);
-        DatasetWorkflow workflow =
-                LabellingWorkers.start(environment, new FakeSteps(), recorder).dataset("set");
+        LabellingJob workflow =
+                LabellingWorkers.start(environment, new FakeSteps(), recorder).job("set");
 
-        workflow.labelDataset(new DatasetRequest(
+        workflow.label(new DatasetRequest(
                 "set", FakeSteps.ref("manifest"), 1, config, "file:/out", false, Optional.empty(), false));
 
         assertThat(calls).containsExactly(expected.split(","));

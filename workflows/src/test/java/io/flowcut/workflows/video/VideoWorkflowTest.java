@@ -23,13 +23,12 @@ import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.PromptsConfig;
-import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.error.RetryPolicy;
-import io.flowcut.workflows.released.DatasetWorkflow;
 import io.flowcut.workflows.testing.FakeSteps;
+import io.flowcut.workflows.testing.LabellingJob;
 import io.flowcut.workflows.testing.LabellingWorkers;
 import io.temporal.activity.Activity;
 import io.temporal.api.enums.v1.EventType;
@@ -690,18 +689,14 @@ class VideoWorkflowTest {
                 await(() -> events(workers, "listener").contains(EventType.EVENT_TYPE_WORKFLOW_EXECUTION_SIGNALED));
             }
         });
-        DatasetWorkflow listener = workers.dataset("listener");
-        WorkflowClient.start(
-                listener::labelDataset, LabellingWorkers.request(1, new DatasetConfig(1, 50, 1_000_000_000)));
+        LabellingJob listener = workers.job("listener");
+        WorkflowClient.start(listener::label, LabellingWorkers.request(1, new DatasetConfig(1, 50, 1_000_000_000)));
         await(() -> !steps.calls("flow").isEmpty());
         workflow.labelVideo(request(16, 1));
 
         assertThat(steps.calls("matching").stream().filter(call -> call.equals("matching v 0")))
                 .hasSize(2);
-        assertThat(WorkflowStub.fromTyped(listener)
-                        .getResult(DatasetResult.class)
-                        .videos())
-                .isEqualTo(1);
+        assertThat(workers.result(listener).videos()).isEqualTo(1);
     }
 
     private static List<EventType> events(LabellingWorkers workers, String id) {
