@@ -16,6 +16,11 @@ public record FrameSize(int width, int height) {
             throw FlowCutException.badInput(
                     file, this + " is too small; at least " + SMALLEST + " pixels are needed each way");
         }
+        checkLimit(file);
+    }
+
+    /** Refuses an image that is too large to be decoded. */
+    void checkLimit(String file) {
         if (Math.max(width, height) > LONGEST || (long) width * height > MOST_PIXELS) {
             throw FlowCutException.badInput(
                     file,

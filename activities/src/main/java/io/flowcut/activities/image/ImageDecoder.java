@@ -47,12 +47,15 @@ public final class ImageDecoder {
      *
      * @param file name for messages
      * @param levels learns the levels of an image with more than 8 bits, unless it knows that they need no spreading
-     * @throws FlowCutException of type BadInput when the image is damaged
+     * @throws FlowCutException of type BadInput when the image is damaged or too large
      */
     public Seen look(String file, byte[] content, LevelRange levels) {
         ImageHeader header = ImageHeader.of(file, content).orElse(null);
-        if (header != null && !header.complete() && ImageHeader.isJpeg(content)) {
-            JpegRows.requireMost(file, content, header.size().height());
+        if (header != null) {
+            header.size().checkLimit(file);
+            if (!header.complete() && ImageHeader.isJpeg(content)) {
+                JpegRows.requireMost(file, content, header.size().height());
+            }
         }
         if (header == null || !header.complete() || (header.deep() && levels.isWanted())) {
             try (Mat image = read(file, content, ALL_LEVELS)) {
@@ -90,7 +93,7 @@ public final class ImageDecoder {
      *
      * @param file name for messages
      * @param longest an image with a longer side is reduced to that
-     * @throws FlowCutException of type BadInput when the image is damaged
+     * @throws FlowCutException of type BadInput when the image is damaged or too large
      */
     public RgbImage decode(String file, byte[] content, ImageReading reading, int longest) {
         int flags = (reading.spreads() ? ALL_LEVELS : COLOUR) | (reading.upright() ? 0 : AS_STORED);
@@ -148,7 +151,7 @@ public final class ImageDecoder {
      * The pixels, as stored, that are more than half as opaque as the most opaque one.
      *
      * @return empty where that tells no pixels apart, as without an alpha channel
-     * @throws FlowCutException of type BadInput when the image is damaged
+     * @throws FlowCutException of type BadInput when the image is damaged or too large
      */
     public Optional<BinaryMask> opaque(String file, byte[] content) {
         try (Mat image = read(file, content, opencv_imgcodecs.IMREAD_UNCHANGED);
@@ -175,9 +178,12 @@ public final class ImageDecoder {
         }
     }
 
-    /** Decodes; what is returned is to be closed. */
+    /** Decodes an image unless its header says that it is too large. What is returned is to be closed. */
     private static Mat read(String file, byte[] content, int flags) {
-        byte[] whole = ImageHeader.withEnd(file, content);
+        Optional<ImageHeader> header = ImageHeader.of(file, content);
+        header.map(ImageHeader::size).or(() -> StatedSize.of(file, content)).ifPresent(size -> size.checkLimit(file));
+        byte[] whole =
+                header.filter(known -> !known.complete()).isPresent() ? ImageHeader.withEnd(file, content) : content;
         try (Mat encoded = PlaneFilter.mat(whole, whole.length, 1, 1)) {
             Mat decoded = opencv_imgcodecs.imdecode(encoded, flags);
             if (decoded.empty()) {
