@@ -221,17 +221,6 @@
               </artifactItems>
             </configuration>
           </execution>
-          <!-- ONNX Runtime is in lib. Scripts that build an image still ask for it by this name. -->
-          <execution>
-            <id>onnxruntime</id>
-            <phase>none</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <skip>true</skip>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
     </plugins>

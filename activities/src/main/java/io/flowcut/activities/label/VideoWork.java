@@ -39,7 +39,10 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
                     .flatMap(proposer -> proposer.ownFlow().stream())
                     .findFirst()
                     .orElse("");
-            return new VideoWork(new VideoKeys(view, config, own, "", planner.hasShots()), planner, List.of());
+            return new VideoWork(
+                    new VideoKeys(view, config, own, "", planner.hasShots(), /* forwardOnly= */ false),
+                    planner,
+                    List.of());
         }
         List<ModelUse> shipped = config.method().usesObjectness()
                 ? List.of(

@@ -33,10 +33,6 @@ public record VideoKeys(
         boolean hasShots,
         boolean forwardOnly) {
 
-    public VideoKeys(VideoInfo video, PipelineConfig config, String estimator, String objectness, boolean hasShots) {
-        this(video, config, estimator, objectness, hasShots, /* forwardOnly= */ false);
-    }
-
     public FramePairing pairing() {
         return new FramePairing(video.frames(), config.flow().stride(), forwardOnly);
     }

@@ -40,7 +40,7 @@ final class ConfigCommand extends BaseCommand {
             "storage.uri",
             "models.device");
 
-    /** The settings that only presets, ablations or compatibility set. The manual has a separate table for them. */
+    /** The settings that only presets and ablations set. The manual has a separate table for them. */
     static final Set<String> RARE = Set.of(
             "flow.stride",
             "flow.maxSide",
@@ -111,7 +111,7 @@ final class ConfigCommand extends BaseCommand {
         List<ConfigKey> rare =
                 defaults.stream().filter(key -> RARE.contains(key.key())).toList();
         if (!rare.isEmpty()) {
-            printf("%n## Settings for presets, ablations and compatibility%n%n");
+            printf("%n## Settings for presets and ablations%n%n");
             printf("You rarely set these yourself, but they are accepted like all others.%n%n");
             printTable(rare);
         }

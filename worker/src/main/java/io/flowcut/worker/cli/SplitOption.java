@@ -11,11 +11,7 @@ final class SplitOption {
             description = "The split of a dataset that has several, such as train or val.")
     private Optional<String> split = Optional.empty();
 
-    /** The earlier name, which means a setting in every other command. */
-    @Option(names = "--set", hidden = true)
-    private Optional<String> set = Optional.empty();
-
     Optional<String> name() {
-        return split.or(() -> set);
+        return split;
     }
 }

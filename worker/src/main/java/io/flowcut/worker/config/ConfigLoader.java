@@ -136,8 +136,7 @@ public final class ConfigLoader {
         Map<String, Object> backbone =
                 Map.of("network.backbone", network.backbone(), "network.published", network.published());
         Map<String, Object> settings = computing(config);
-        // So does a recipe. A request for the first one stays as releases wrote it, so it keeps its id and its older
-        // workers.
+        // So does a recipe. Only the default model has a choice of recipes, so only its request names one.
         int recipe = config.training().loop().recipe();
         Map<String, Object> usual = computing(build(Map.of(Preset.Training.RECIPE, recipe)));
         if (!network.onDinov2() || network.published()) {

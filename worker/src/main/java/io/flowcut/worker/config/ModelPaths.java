@@ -15,7 +15,7 @@ public final class ModelPaths {
         return PythonPinning.pin(withTrainedFolder(given));
     }
 
-    /** Users may name a trained model by one of its files, or by the output of its training. Workers of every release get its folder. */
+    /** Users may name a trained model by one of its files, or by the output of its training. Workers get its folder. */
     private static FlowCutConfig withTrainedFolder(FlowCutConfig given) {
         String named = given.pipeline().prediction().model();
         if (!named.contains("/")) {

@@ -2,13 +2,13 @@ package io.flowcut.worker.config;
 
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.NetworkConfig;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Settings that belong together: the paper's method with its own models, from the exact one to cheaper ones, and the best labels. A preset
@@ -28,10 +28,6 @@ public enum Preset {
     /** The default method, whose tracks SAM 2.1 then refines. */
     BEST(Map.of("outline.model", "sam2.1-hiera-tiny"));
 
-    /** Released names. They did not say that these are the paper's method, which on a CPU is slower than the default even at its lightest. */
-    private static final Map<String, Preset> EARLIER_NAMES =
-            Map.of("fast", PAPER_LIGHT, "balanced", PAPER_MEDIUM, "exact", PAPER);
-
     private final Supplier<Map<String, Object>> settings;
 
     /** One whose settings are in a file of its name. */
@@ -49,9 +45,9 @@ public enum Preset {
 
     /** The preset of a name as users type it. */
     public static Optional<Preset> named(String name) {
-        Map<String, Preset> presets = new HashMap<>(EARLIER_NAMES);
-        List.of(values()).forEach(preset -> presets.put(preset.toString(), preset));
-        return Optional.ofNullable(presets.get(name.toLowerCase(Locale.ROOT)));
+        return Stream.of(values())
+                .filter(preset -> preset.toString().equalsIgnoreCase(name))
+                .findFirst();
     }
 
     @Override

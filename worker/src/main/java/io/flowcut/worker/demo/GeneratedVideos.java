@@ -71,10 +71,6 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
             DemoClip.Options.check("objects", most, fewest, 20);
         }
 
-        public Clips(long seed, int clips, int fewest, int most, DemoClip.Options like) {
-            this(seed, clips, fewest, most, like, Kind.SHAPES);
-        }
-
         /** What clip {@code k} is made from, from 0. */
         public DemoClip.Options clip(int k) {
             long clipSeed = seed * MOST_CLIPS + Objects.checkIndex(k, clips);

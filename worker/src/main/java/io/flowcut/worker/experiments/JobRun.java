@@ -194,7 +194,7 @@ public final class JobRun {
         List<TrackingEvent> inputs = result.inputs(files);
         Map<String, String> tags = new HashMap<>(result.tags());
         tags.putAll(described(tags.getOrDefault(OutputOutbox.DESCRIPTION_TAG, "")));
-        // The stage of a self-training and the job of an earlier release have begun no run. An observer may have ended
+        // The stage of a self-training has begun no run. An observer may have ended
         // the run already, where the result could not be recorded at first.
         Optional<String> begun = last(outbox)
                 .filter(key -> outbox.started(key).tags().containsKey(INPUTS_TAG)
@@ -388,7 +388,7 @@ public final class JobRun {
         return outbox.runs().stream().filter(key -> outbox.end(key).isEmpty()).toList();
     }
 
-    /** Workers of earlier releases make the same key, and so complete the run that a command has begun. */
+    /** A worker derives the same key, and so completes the run that a command has begun. */
     private static String key(RunStarted run) {
         return run.name().replaceFirst(" ", "-").replaceAll("[^A-Za-z0-9._-]", "_") + "-" + run.startMillis();
     }

@@ -45,7 +45,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The parent run of a self-training. The stages record their runs as they always do, on workers of any release. The outbox of the parent names
+ * The parent run of a self-training. The stages record their runs as they always do. The outbox of the parent names
  * the same runs by their keys and gives them their parent, so it does not matter which outbox reaches the server first.
  */
 public final class SelfTrainingRun {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the {@link JobContext} of a job to all its steps. The opener of the job signals it once, and from there it travels as a header of every activity, child and
- * later run. That adds no command to a history, so workers of earlier releases replay it. The workflows never read it, so it stays encrypted where payloads are.
+ * later run. That adds no command to a history. The workflows never read it, so it stays encrypted where payloads are.
  */
 public final class JobContexts extends WorkerInterceptorBase {
     public static final String SIGNAL = "flowcutContext";

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts the slots of the larger of the queues {@code cpu} and {@code gpu}. Temporal names the workers that have polled a queue in the last minutes,
- * and each has its slots in that name. One of an earlier release is taken to have as many as this one. Thread-safe.
+ * and each has its slots in that name. A worker whose name lacks them is taken to have as many as this one. Thread-safe.
  */
 final class SlotCount {
 

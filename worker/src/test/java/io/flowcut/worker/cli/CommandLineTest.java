@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -94,13 +93,10 @@ class CommandLineTest extends CommandTest {
         assertOneLineOnErr("models.device: cuda is not allowed; allowed: auto, cpu, gpu, or gpu:N");
     }
 
-    @ParameterizedTest
-    @CsvSource({"fast, paper-light", "balanced, paper-medium", "EXACT, paper"})
-    void aPresetMeansTheSameUnderItsEarlierName(String earlier, String name) {
-        succeed("config", "--json", "--preset", earlier);
-        String settings = lastLine();
-        succeed("config", "--json", "--preset", name);
-        assertThat(lastLine()).isEqualTo(settings).contains("raft-large");
+    @Test
+    void aPresetIsNamedInAnyCaseAndAnUnknownOneIsRefused() {
+        succeed("config", "--json", "--preset", "PAPER");
+        assertThat(lastLine()).contains("raft-large");
         assertUsageError(
                 "allowed: paper-light, paper-medium, paper, paper-experiment, paper-cpu, best",
                 "config",

@@ -93,7 +93,7 @@ class EvaluateDavisCommandTest extends CommandTest {
                 .isGreaterThan(600);
         assertThat(err.toString()).contains("videos of the ground truth without predictions: b");
         err.getBuffer().setLength(0);
-        assertThat(evaluate("root", "--year", "2016", "--set", "val")).isEqualTo(ExitCode.FAILED);
+        assertThat(evaluate("root", "--year", "2016", "--split", "val")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString().strip()).hasLineCount(1).contains("pred").contains("no folder");
         assertThat(evaluate("root", "--sheet", sheet)).isEqualTo(ExitCode.USAGE);
     }

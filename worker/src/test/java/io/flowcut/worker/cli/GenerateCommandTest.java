@@ -102,8 +102,8 @@ class GenerateCommandTest extends CommandTest {
     @Test
     void seedsShareNoClipAndObjectsStayInTheirRange() {
         DemoClip.Options like = new DemoClip.Options(0, 4, 1, 64, 64);
-        GeneratedVideos.Clips clips = new GeneratedVideos.Clips(3, 50, 1, 4, like);
-        GeneratedVideos.Clips other = new GeneratedVideos.Clips(4, 50, 1, 4, like);
+        GeneratedVideos.Clips clips = new GeneratedVideos.Clips(3, 50, 1, 4, like, GeneratedVideos.Kind.SHAPES);
+        GeneratedVideos.Clips other = new GeneratedVideos.Clips(4, 50, 1, 4, like, GeneratedVideos.Kind.SHAPES);
         assertThat(clips.clip(49).seed()).isLessThan(other.clip(0).seed());
         int[] counts = new int[6];
         for (int k = 0; k < 50; k++) {

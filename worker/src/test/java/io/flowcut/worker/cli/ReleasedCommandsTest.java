@@ -21,13 +21,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
 
-/** Command lines and settings files of the releases are still understood. */
+/** The command lines and the settings file of the last release are still understood. */
 class ReleasedCommandsTest extends CommandTest {
     private static final Pattern SYNOPSIS = Pattern.compile("^Usage: .*(?:\\n {8,}.*)*");
     private static final Pattern OPTION = Pattern.compile(
@@ -36,7 +35,7 @@ class ReleasedCommandsTest extends CommandTest {
     private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^ {2}([a-z-]+) {2,}");
     private static final Pattern CHOICE = Pattern.compile("(?:One of|:) ([\\w-]+(?:, [\\w-]+)+)(?:\\.| \\()");
 
-    /** Release efefd03e describes each preset after its name. */
+    /** The help describes each preset after its name. */
     private static final Pattern DESCRIBED =
             Pattern.compile("(?:^|[.,;:]|or|and) ([a-z][\\w-]*)(?=: | \\(| and paper-| are )");
 
@@ -48,21 +47,8 @@ class ReleasedCommandsTest extends CommandTest {
             "[VIDEO=]DIR", "clip=masks",
             "1..5", "1");
 
-    static Stream<String> releases() {
-        return Stream.of(
-                "d3953f2",
-                "a956d5a",
-                "913ce73d",
-                "31aa8f7f",
-                "efefd03e",
-                "feac3180",
-                "a24d72ef",
-                "ae235be9",
-                "594c7f29");
-    }
-
-    private Path released(String release) throws IOException {
-        return TestData.unpackRelease(release, folder.resolve(release));
+    private Path released() throws IOException {
+        return TestData.unpackRelease("88d90d8d", folder);
     }
 
     private static CommandLine program() {
@@ -73,15 +59,14 @@ class ReleasedCommandsTest extends CommandTest {
     @TestFactory
     Stream<DynamicTest> everyOptionAndParameterIsAccepted() throws IOException {
         CommandLine program = program();
-        List<DynamicTest> tests = new ArrayList<>();
-        for (String release : releases().toList()) {
-            try (Stream<Path> files = Files.list(released(release).resolve("help"))) {
-                files.sorted()
-                        .forEach(file -> tests.add(DynamicTest.dynamicTest(
-                                release + ": " + file.getFileName(), () -> check(program, file))));
-            }
+
+        try (Stream<Path> files = Files.list(released().resolve("help"))) {
+            return files
+                    .sorted()
+                    .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> check(program, file)))
+                    .toList()
+                    .stream();
         }
-        return tests.stream();
     }
 
     /** An option as the help of a command shows it. */
@@ -158,8 +143,7 @@ class ReleasedCommandsTest extends CommandTest {
             return List.of("", "1");
         }
         String text = option.group(5).replaceAll("\\s+", " ");
-        // Release 913ce73d describes one preset before it lists the others.
-        Matcher choice = CHOICE.matcher(text.replaceFirst("best: .*?\\. (fast[^:]*):", ": best, $1."));
+        Matcher choice = CHOICE.matcher(text);
         if (text.contains("What the clips show: shapes")) {
             return List.of("shapes", "mice");
         }
@@ -175,10 +159,9 @@ class ReleasedCommandsTest extends CommandTest {
         return List.of(VALUES.getOrDefault(label, label.contains(",") && !label.contains("[") ? label : "1"));
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void aFileWithAllSettingsIsReadWhole(String release) throws IOException {
-        Path file = released(release).resolve("config.yaml");
+    @Test
+    void aFileWithAllSettingsIsReadWhole() throws IOException {
+        Path file = released().resolve("config.yaml");
         assertThat(run("config", "--config", file.toString()))
                 .as(err.toString())
                 .isZero();

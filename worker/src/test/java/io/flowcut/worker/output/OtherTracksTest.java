@@ -49,7 +49,10 @@ class OtherTracksTest {
                 new Storage(config.storage().options(folder.resolve("store").toString()))) {
             MatchingConfig matching = config.pipeline().matching();
             VideoResult video = new GeneratedVideos(folder.resolve("frames"), storage, matching)
-                    .write(new GeneratedVideos.Clips(5, 1, 2, 2, new DemoClip.Options(0, 2, 2, 96, 64)), done -> {})
+                    .write(
+                            new GeneratedVideos.Clips(
+                                    5, 1, 2, 2, new DemoClip.Options(0, 2, 2, 96, 64), GeneratedVideos.Kind.SHAPES),
+                            done -> {})
                     .get(0);
             List<Track> fewer =
                     VideoTracks.read(storage.artifacts(), video).tracks().subList(0, 1);

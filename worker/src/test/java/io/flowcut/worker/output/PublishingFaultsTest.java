@@ -360,7 +360,7 @@ class PublishingFaultsTest {
                         folder.resolve("frames-" + frames),
                         storage,
                         CONFIG.pipeline().matching())
-                .write(new GeneratedVideos.Clips(5, clips, 1, 1, like), done -> {});
+                .write(new GeneratedVideos.Clips(5, clips, 1, 1, like, GeneratedVideos.Kind.SHAPES), done -> {});
     }
 
     private ArtifactRef outcomes(List<VideoResult> videos) {

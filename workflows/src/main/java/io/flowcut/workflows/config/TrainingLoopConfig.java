@@ -76,7 +76,7 @@ public record TrainingLoopConfig(
 
         @Setting(
                 value =
-                        "loss, optimizer and sampling of the default model; 0 = those of release 0.5.0, with its steps and batch, to resume a training that it began",
+                        "loss, optimizer and sampling of the default model; 0 = those that the shipped instance network was trained with, for 3000 steps in batches of 8. All other models use 0",
                 min = 0,
                 max = 1)
         @Added

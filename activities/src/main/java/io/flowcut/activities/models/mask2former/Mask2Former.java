@@ -75,7 +75,13 @@ public record Mask2Former(BiFunction<Path, Placement, VideoMaskModel> loader) im
 
     @Override
     public Summary summary(Path folder, String digest) {
-        return new Summary(digest, false, List.of(ClassNames.NONE), /* finalMasks= */ false, /* ofScene= */ false);
+        return new Summary(
+                digest,
+                false,
+                List.of(ClassNames.NONE),
+                /* finalMasks= */ false,
+                /* ofScene= */ false,
+                /* staged= */ false);
     }
 
     @Override

@@ -54,7 +54,12 @@ public final class Scene implements Trainable {
     public InstanceModel.Summary summary(Path folder, String digest) {
         List<String> classes = ModelDescription.read(folder).classes();
         return new InstanceModel.Summary(
-                digest, /* seesSingleFrames= */ true, classes, /* finalMasks= */ true, /* ofScene= */ true);
+                digest,
+                /* seesSingleFrames= */ true,
+                classes,
+                /* finalMasks= */ true,
+                /* ofScene= */ true,
+                /* staged= */ false);
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.flowcut.activities.models.trained.ModelRecipe;
  * @param dropout share of the channels of an image's tokens that are set to 0
  */
 record SoloRecipe(Loss loss, Suppression suppression, double dropout, EchoedSamples.Order order, boolean muon) {
-    /** That of release 0.5.0, whose running trainings go on with it, and of the shipped instance network. */
+    /** Trains the shipped instance network, and a head without boxes. */
     static final SoloRecipe FIRST = new SoloRecipe(
             new Loss(10, 5, 10, 4, /* calibrated= */ false),
             new Suppression(0.55, 0.6, 0.6, 1),

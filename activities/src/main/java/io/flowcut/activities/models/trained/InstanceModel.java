@@ -28,13 +28,7 @@ public interface InstanceModel extends AutoCloseable {
             List<String> classes,
             boolean finalMasks,
             boolean ofScene,
-            boolean staged) {
-
-        public Summary(
-                String digest, boolean seesSingleFrames, List<String> classes, boolean finalMasks, boolean ofScene) {
-            this(digest, seesSingleFrames, classes, finalMasks, ofScene, /* staged= */ false);
-        }
-    }
+            boolean staged) {}
 
     /** The costly backbone and the cheap head of a model, for images of the model's size. Thread-safe. */
     interface Stages {

@@ -7,7 +7,7 @@ import io.flowcut.workflows.config.TrainingConfig;
 /**
  * What follows from a model's variant and from {@code training.recipe}, for its data, its training and its inference.
  *
- * @param version 0 for the recipe of release 0.5.0
+ * @param version 0 for the shipped instance network, for a head without boxes, and for the models on other backbones
  */
 public record ModelRecipe(NetworkConfig network, int version) {
     public static ModelRecipe of(TrainingConfig config) {

@@ -6,6 +6,7 @@ import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
+import io.flowcut.activities.models.python.Interpreter;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
@@ -29,7 +30,11 @@ record AddedDetectors(ModelCache cache) {
         ModelAdder adder = new ModelAdder(
                 cache,
                 DiskFiles.FAST,
-                new ModelTrial("cpu", new FlowConfig("dis", 1, 256), new FeaturesConfig("motion", "64x96")),
+                new ModelTrial(
+                        "cpu",
+                        new FlowConfig("dis", 1, 256),
+                        new FeaturesConfig("motion", "64x96"),
+                        Interpreter.DEFAULT),
                 new HubModels(() -> new HuggingFaceHub(HubOptions.of(System.getenv())), "main", Progress.NONE));
         return adder.add(new ModelAdder.Request(
                 source.toString(), Optional.empty(), Optional.empty(), Optional.empty(), classes, false, false));

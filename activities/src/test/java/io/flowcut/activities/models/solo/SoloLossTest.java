@@ -87,7 +87,7 @@ class SoloLossTest {
     }
 
     @Test
-    void theReleasedRecipeKeepsItsHigherPenaltyForFalseObjects() {
+    void theFirstRecipeHasAHigherPenaltyForFalseObjects() {
         byte[] refuted = {TrainingClip.REFUTED, 0};
 
         assertThat(terms(SoloRecipe.FIRST, 3, true, new byte[0], Optional.empty())[0])

@@ -50,7 +50,8 @@ class FixedFinderTest {
             PipelineConfig.DEFAULT.with(FixedConfig.WHOLE_VIDEO),
             "",
             "",
-            false);
+            false,
+            /* forwardOnly= */ false);
 
     @TempDir
     Path folder;

@@ -37,7 +37,7 @@ class SecondOpinionTest {
             VideoInfo video = new VideoProber(storage)
                     .probe(new VideoSource("clip", uri, Optional.empty()))
                     .view();
-            VideoKeys keys = new VideoKeys(video, PipelineConfig.DEFAULT, "", "", false);
+            VideoKeys keys = new VideoKeys(video, PipelineConfig.DEFAULT, "", "", false, /* forwardOnly= */ false);
             Host host = new Host(storage.artifacts(), null, null, view -> VideoIndex.open(view, storage));
             InstanceNetwork network = new InstanceNetwork(Runtimes.CPU, Runtimes.OBJECTNESS);
             FixedCamera camera = new FixedCamera(keys, host, network, StepProgress.UNSHOWN);

@@ -59,8 +59,13 @@ class ObjectFinderTest {
     private VideoKeys chunks(PannedShot shot, List<byte[]> tokens, int length) {
         ObjectNode settings = Json.COMPACT.valueToTree(PipelineConfig.DEFAULT);
         settings.withObject("/chunk").put("frames", length);
-        VideoKeys keys =
-                new VideoKeys(shot.info(), Json.COMPACT.convertValue(settings, PipelineConfig.class), "dis", "", true);
+        VideoKeys keys = new VideoKeys(
+                shot.info(),
+                Json.COMPACT.convertValue(settings, PipelineConfig.class),
+                "dis",
+                "",
+                true,
+                /* forwardOnly= */ false);
         List<byte[]> flow = shot.coarseFlow();
         for (FrameRange chunk : keys.chunks()) {
             write(keys.coarseFlow(chunk), chunk, flow);

@@ -269,7 +269,7 @@ class RoundsTest {
         assertThat(ofAChild.compare(challenger, challenger, ofChampion, open).obstacle())
                 .contains("the same model");
 
-        InstanceModel.Summary named = new InstanceModel.Summary("other", true, List.of("cat"), true, false);
+        InstanceModel.Summary named = new InstanceModel.Summary("other", true, List.of("cat"), true, false, false);
         assertThat(ofAChild.compare(challenger, new TrainedModels.Resolved(named, champion.leases()), ofChampion, open)
                         .obstacle())
                 .endsWith("lacks classes of the champion: cat");

@@ -49,7 +49,8 @@ class LearningInputsTest {
 
     /** An output whose one video has the same name whatever its length. */
     private Path output(String name, int frames, FlowCutConfig settings) {
-        var clips = new GeneratedVideos.Clips(5, 1, 1, 1, new DemoClip.Options(0, frames, 1, 64, 64));
+        var clips = new GeneratedVideos.Clips(
+                5, 1, 1, 1, new DemoClip.Options(0, frames, 1, 64, 64), GeneratedVideos.Kind.SHAPES);
         new GeneratedOutput(done -> {}).run(clips, folder.resolve(name), name, settings);
         return folder.resolve(name);
     }

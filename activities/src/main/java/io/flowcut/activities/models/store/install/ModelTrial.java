@@ -48,10 +48,6 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
 
     private static final int FLOW_MULTIPLE = 8;
 
-    public ModelTrial(String device, FlowConfig flow, FeaturesConfig features) {
-        this(device, flow, features, Interpreter.DEFAULT);
-    }
-
     /** Of one golden pair: the largest difference over the largest magnitude that is expected. */
     public record Comparison(String output, double difference, double tolerance) {
         public boolean agrees() {

@@ -2,6 +2,7 @@ package io.flowcut.activities.models.store.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.models.python.Interpreter;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.install.ModelTrial.Comparison;
 import io.flowcut.activities.testing.ExportedModels;
@@ -36,8 +37,9 @@ class ExportedModelsTest {
             exported.checkDigest();
             assertThat(exported.engine()).isEqualTo(engine);
             assertThat(exported.card().origin().randomSeed()).hasValue(1);
-            List<Comparison> comparisons =
-                    new ModelTrial("cpu", FlowConfig.DEFAULT, FeaturesConfig.DEFAULT).compare(exported);
+            List<Comparison> comparisons = new ModelTrial(
+                            "cpu", FlowConfig.DEFAULT, FeaturesConfig.DEFAULT, Interpreter.DEFAULT)
+                    .compare(exported);
             assertThat(comparisons).hasSize(2).allMatch(comparison -> comparison.difference() < 1e-3);
         }
     }

@@ -58,7 +58,11 @@ class ModelAdderTest {
         return new ModelAdder(
                 cache,
                 files,
-                new ModelTrial("cpu", new FlowConfig("dis", 1, 256), new FeaturesConfig("motion", "64x96")),
+                new ModelTrial(
+                        "cpu",
+                        new FlowConfig("dis", 1, 256),
+                        new FeaturesConfig("motion", "64x96"),
+                        Interpreter.DEFAULT),
                 new HubModels(
                         () -> {
                             throw new AssertionError("nothing is fetched unless a model of the hub is named");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.architecture.Finding;
+import io.flowcut.activities.models.python.Interpreter;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.testing.ExportedModels;
@@ -37,7 +38,8 @@ class ModelTrialTest {
                 ModelCard.read(card.getBytes(StandardCharsets.UTF_8), "card")
                         .as("it", Sha256.of(model), false)
                         .json());
-        return new ModelTrial("cpu", new FlowConfig("dis", 1, 256), new FeaturesConfig("motion", "auto"))
+        return new ModelTrial(
+                        "cpu", new FlowConfig("dis", 1, 256), new FeaturesConfig("motion", "auto"), Interpreter.DEFAULT)
                 .measure(ModelFolder.open(folder));
     }
 
