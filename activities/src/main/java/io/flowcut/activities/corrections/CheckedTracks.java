@@ -245,11 +245,6 @@ public final class CheckedTracks {
         return shared(video).all();
     }
 
-    /** The numbers of those checked tracks of a video that people made in another of its parts. */
-    public Set<Integer> ofOtherParts(VideoInfo video) {
-        return shared(video).numbersOf(file -> owner(file, video).isPresent());
-    }
-
     public boolean has(VideoInfo video) {
         return !files(video).isEmpty();
     }

@@ -2,6 +2,7 @@ package io.flowcut.activities.corrections;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.google.common.base.Joiner;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.corrections.CvatMatching.Match;
 import io.flowcut.activities.formats.export.CvatExport;
@@ -23,8 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
-/** Finds out what a person changed in tracks that {@link CvatExport} wrote. */
+/** Finds out what a person changed in tracks that {@link CvatExport} wrote, and merges that into the present tracks. */
 public record CvatImport(Path path, CvatFile file, Set<Option> options) {
     /** What review calls tracks that a person should look at. */
     public static final String CHECK = ClassNames.CHECK;
@@ -39,7 +41,7 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
         APPROVE,
         /** The tracks have names, which an export had as labels. A label that differs is a person's, and is always kept. */
         NAMED_TRACKS,
-        /** The file also takes back corrections that were made after its export. */
+        /** The file replaces the present tracks, with all corrections that were made after its export. */
         OVERWRITE
     }
 
@@ -72,8 +74,9 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
      *
      * @param corrections empty when nothing was changed
      * @param outdated untouched tracks of earlier labels of the video, which were left out
-     * @param kept tracks with corrections that are newer than the file, or of another part of the video, which stay
+     * @param kept tracks with corrections that are newer than the file, which stay
      * @param deletedChecked the numbers of the deleted tracks that people had checked
+     * @param state the tracks as the file has them, for the {@link CvatHistory}
      */
     public record Result(
             Optional<Corrections> corrections,
@@ -82,7 +85,8 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
             int deleted,
             int outdated,
             int kept,
-            List<Integer> deletedChecked) {}
+            List<Integer> deletedChecked,
+            List<Track> state) {}
 
     /** The classes of the file in the order of its label list; none where labels are not kept. */
     public List<String> classes() {
@@ -117,26 +121,70 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
     }
 
     /**
-     * Compares a task with the present tracks of a video.
+     * Merges a task into the present tracks of a video.
      *
      * @param video as it was found, without corrections
-     * @param ofOtherParts the numbers of the earlier checked tracks that were made in another part of the video
      * @param sure whether the user says that the task belongs to this video, whatever its polygons
-     * @throws FlowCutException of type BadInput when the task is of another video
+     * @throws FlowCutException of type BadInput when the task is of another video, or conflicts with later corrections
      */
-    public Result compare(
-            CvatTask given, VideoTracks video, Corrections stored, Set<Integer> ofOtherParts, boolean sure) {
+    public Result compare(CvatTask given, VideoTracks video, Corrections stored, CvatHistory history, boolean sure) {
         requireSameVideo(given, video);
         Corrections earlier = stored.on(video.tracks());
         CvatTask task = given.at(video);
         KnownTracks known = new KnownTracks(video, earlier);
-        boolean foreign = known.areForeignTo(task);
+        Changes changes = has(Option.OVERWRITE)
+                ? changes(task, video, known)
+                : sinceExport(task, video, known, history, !stored.equals(Corrections.NONE));
         // A name does not tell: cameras reuse theirs.
-        if (foreign && !sure && !(task.exported() && known.agreement(task).orElse(0) >= SAME_VIDEO)) {
+        if (changes.foreign()
+                && !sure
+                && !(task.exported() && known.agreement(task).orElse(0) >= SAME_VIDEO)) {
             String cause = "has none of the polygons that export writes of " + video.videoId() + " today";
             throw badInput(path, cause + "; if it belongs there all the same, say --video " + video.videoId());
         }
-        CvatMatching matching = new CvatMatching(task, video, known, ofOtherParts);
+        CvatMerge.Merged merged = has(Option.OVERWRITE)
+                ? new CvatMerge.Merged(changes.matches(), new TreeSet<>(), 0, 0)
+                : new CvatMerge(known, earlier, changes.matches(), this::category, has(Option.APPROVE)).process();
+        if (!merged.conflicts().isEmpty()) {
+            throw badInput(
+                    path,
+                    "conflicts with corrections of " + video.videoId() + " since the export, in "
+                            + (merged.conflicts().size() == 1 ? "track " : "tracks ")
+                            + Joiner.on(", ").join(merged.conflicts())
+                            + "; nothing was imported. With --overwrite, the file replaces all these later corrections");
+        }
+        return corrections(changes, merged, known, earlier);
+    }
+
+    /**
+     * What a task has made of one state of the video's tracks.
+     *
+     * @param foreign whether the task was made of other labels
+     * @param outdated its untouched tracks of these other labels, which are left out
+     * @param evidence how many of its keyframes the state has
+     */
+    private record Changes(List<Match> matches, boolean foreign, int outdated, long evidence) {}
+
+    /**
+     * Compares a task with the state that it is based on: the recorded one that has the most of its keyframes, or else the uncorrected labels. Of
+     * equally good states the oldest counts. A newer one would make it look as if the file had taken back what people did in between.
+     */
+    private Changes sinceExport(
+            CvatTask task, VideoTracks video, KnownTracks known, CvatHistory history, boolean corrected) {
+        Optional<Changes> recorded = history.candidates(task, corrected).stream()
+                .map(state -> changes(task, video, known.inState(state)))
+                .reduce((older, newer) -> newer.evidence() > older.evidence() ? newer : older);
+        if (history.hasExportOf(task)) {
+            return recorded.orElseThrow();
+        }
+        Changes uncorrected = changes(task, video, known.inState(video.tracks()));
+        return recorded.filter(best -> best.evidence() >= Math.max(1, uncorrected.evidence()))
+                .orElse(uncorrected);
+    }
+
+    private Changes changes(CvatTask task, VideoTracks video, KnownTracks state) {
+        boolean foreign = state.areForeignTo(task);
+        CvatMatching matching = new CvatMatching(task, video, state);
         List<CvatObject> all = matching.objects();
         List<CvatObject> objects = new ArrayList<>(all);
         if (foreign && task.exported() && !has(Option.APPROVE)) {
@@ -145,12 +193,28 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
                     && (has(Option.NAMED_TRACKS)
                             || category(one.label(), Corrections.OBJECT).equals(Corrections.OBJECT)));
         }
-        Set<Integer> checked = Corrections.numbers(earlier.tracks());
-        List<Match> matches = matching.process(objects, foreign, checked, has(Option.OVERWRITE));
-        return corrections(matches, known, earlier, all.size() - objects.size(), matching.kept());
+        List<Match> matches = matching.process(objects, foreign);
+        return new Changes(matches, foreign, all.size() - objects.size(), matching.unchangedKeyframes());
     }
 
-    private Result corrections(List<Match> matches, KnownTracks known, Corrections earlier, int outdated, int kept) {
+    /** The tracks as a file has them. A label that does not count is not recorded, so that a later import with classes can take it. */
+    private List<Track> state(List<Match> matches) {
+        Set<Integer> ids = new HashSet<>();
+        matches.forEach(match -> match.before().ifPresent(track -> ids.add(track.id())));
+        List<Track> state = new ArrayList<>();
+        for (Match match : matches) {
+            String before = match.before().map(Track::className).orElse(Corrections.OBJECT);
+            String name = match.label().map(label -> category(label, before)).orElse(before);
+            if (!match.masks().isEmpty()) {
+                int id = match.before().map(Track::id).orElseGet(() -> Corrections.free(ids));
+                state.add(CheckedTrack.of(id, match.masks(), name, Map.of()).named());
+            }
+        }
+        return state;
+    }
+
+    private Result corrections(Changes changes, CvatMerge.Merged merged, KnownTracks known, Corrections earlier) {
+        List<Match> matches = merged.matches();
         Map<Integer, CheckedTrack> checkedBefore = new HashMap<>();
         earlier.tracks().forEach(one -> checkedBefore.put(one.id(), one));
         List<CheckedTrack> checked = new ArrayList<>();
@@ -168,7 +232,7 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
             Optional<CheckedTrack> earlierCheck = before.map(track -> checkedBefore.get(track.id()));
             String given = earlierCheck.map(CheckedTrack::category).orElse(Corrections.OBJECT);
             String category = match.label().map(label -> category(label, given)).orElse(given);
-            boolean same = before.isPresent() && Pieces.areEqual(before.get().masks(), match.masks());
+            boolean same = match.keepsMasks();
             boolean renamed = !category.equals(Corrections.OBJECT)
                     && !before.map(Track::className).equals(Optional.of(category));
             boolean approved = match.label().isPresent() && (has(Option.APPROVE) || renamed);
@@ -206,7 +270,15 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
         Optional<Corrections> changed = corrected + added + deleted == 0
                 ? Optional.empty()
                 : Optional.of(new Corrections(checked, removed, left, Set.of(), removals));
-        return new Result(changed, corrected, added, deleted, outdated, kept, deletedChecked);
+        return new Result(
+                changed,
+                corrected,
+                added,
+                deleted,
+                changes.outdated() + merged.outdated(),
+                merged.kept(),
+                deletedChecked,
+                state(changes.matches()));
     }
 
     private void requireSameVideo(CvatTask task, VideoTracks video) {

@@ -9,9 +9,7 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.track.VideoTracks;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,19 +22,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Finds out which objects of a task are which present tracks, and what of these the task leaves as it was. A task may be older than some
- * corrections. It does not take them back by what nobody touched in it.
- */
+/** Finds out which objects of a task are which tracks of one state of its video, and what the task has made of these. */
 final class CvatMatching {
     private final CvatTask task;
     private final KnownTracks present;
     private final CvatFrames frames;
-
-    /** The numbers of the checked tracks that were made in another part of the video. */
-    private final Set<Integer> ofOtherParts;
-
-    private int kept;
 
     /** How many tracks have a shape in a frame, for the frames where any has. */
     private final NavigableMap<Integer, Integer> shapes = new TreeMap<>();
@@ -44,10 +34,9 @@ final class CvatMatching {
     private final Map<Integer, Track> unmatched;
     private final IdentityHashMap<CvatObject, Track> matched = new IdentityHashMap<>();
 
-    CvatMatching(CvatTask task, VideoTracks video, KnownTracks present, Set<Integer> ofOtherParts) {
+    CvatMatching(CvatTask task, VideoTracks video, KnownTracks present) {
         this.task = task;
         this.present = present;
-        this.ofOtherParts = ofOtherParts;
         frames = task.frames(video);
         task.tracks().forEach(track -> track.shapes().keySet().forEach(frame -> shapes.merge(frame, 1, Integer::sum)));
         unmatched = new TreeMap<>(present.tracks());
@@ -62,7 +51,12 @@ final class CvatMatching {
      * @param layers by frame, where it is not 0
      */
     record Match(
-            Optional<String> label, Optional<Track> before, Map<Integer, Rle> masks, Map<Integer, Integer> layers) {}
+            Optional<String> label, Optional<Track> before, Map<Integer, Rle> masks, Map<Integer, Integer> layers) {
+
+        boolean keepsMasks() {
+            return before.filter(track -> Pieces.areEqual(track.masks(), masks)).isPresent();
+        }
+    }
 
     /**
      * The objects of the task. Tracks with one number are one object, as grouping means in CVAT's exports of instances, unless people gave them
@@ -86,41 +80,25 @@ final class CvatMatching {
      * Some objects of the task, and those present tracks that they lack. Called once.
      *
      * @param foreign whether the task was made of other labels of the video, so that its numbers say nothing, and nobody took away what it lacks
-     * @param checked the numbers of all tracks that people checked, which may be newer than the task
-     * @param overwritten whether the task counts all the same
      */
-    List<Match> process(List<CvatObject> objects, boolean foreign, Set<Integer> checked, boolean overwritten) {
+    List<Match> process(List<CvatObject> objects, boolean foreign) {
         Collection<Track> free = unmatched.values();
         // What was drawn has no number, and comes back with every further export of the task.
         match(objects, one -> free.stream().filter(track -> Pieces.areEqual(track.masks(), one.masks())));
         if (foreign) {
-            match(objects, one -> free.stream().filter(track -> isInPlaceOf(one, track)));
+            match(objects, one -> free.stream().filter(track -> Pieces.overlap(one.masks(), track.masks())));
         } else {
             match(objects, one -> numbered(one).filter(track -> one.known().containsKey(track.id())));
             // Who merges, splits or groups tracks in CVAT takes their number away; corrections may give it to another.
             match(objects, this::mostlyKnown);
-            match(objects, one -> numbered(one).filter(track -> isInPlaceOf(one, track) || mayReplace(one, track)));
+            match(objects, one -> free.stream().filter(track -> one.keyframesOf(track) > 0));
+            match(objects, this::numbered);
         }
         List<Match> matches = new ArrayList<>();
-        // The task is known to be older, so that it lacks what was checked since without anybody deleting it.
-        Set<Integer> newer = new HashSet<>(overwritten ? Set.of() : ofOtherParts);
         for (CvatObject object : objects) {
             Optional<Track> before = Optional.ofNullable(matched.get(object));
-            NavigableMap<Integer, Rle> now =
-                    Pieces.byFrame(before.map(Track::masks).orElse(List.of()));
             NavigableMap<Integer, Rle> masks =
                     before.map(track -> completed(object, track)).orElse(object.masks());
-            boolean whole = object.isUntouched() && present.isOutdated(object.masks());
-            if (!overwritten
-                    && (whole || (before.isPresent() && !object.outdated().isEmpty()))) {
-                masks = whole ? now : masks;
-                for (int frame : object.outdated()) {
-                    masks.compute(frame, (same, old) -> now.get(frame));
-                }
-                newer.addAll(checked);
-                newer.addAll(whole ? object.known().keySet() : Set.of());
-                kept++;
-            }
             matches.add(new Match(Optional.of(object.label()), before, masks, object.layers()));
         }
         // What cannot be read takes nothing away.
@@ -132,17 +110,17 @@ final class CvatMatching {
             boolean unseen = foreign
                     || unread.contains(track.id())
                     || track.masks().stream().allMatch(mask -> present.isHidden(track.id(), mask.frame()));
-            kept += !unseen && newer.contains(track.id()) ? 1 : 0;
-            boolean stays = unseen || newer.contains(track.id());
-            Map<Integer, Rle> masks = stays ? Pieces.byFrame(track.masks()) : completed(CvatObject.NOWHERE, track);
+            Map<Integer, Rle> masks = unseen ? Pieces.byFrame(track.masks()) : completed(CvatObject.NOWHERE, track);
             matches.add(new Match(Optional.empty(), Optional.of(track), masks, Map.of()));
         }
         return matches;
     }
 
-    /** How many tracks {@link #process} left with corrections that the task does not have. */
-    int kept() {
-        return kept;
+    /** How many keyframes {@link #process} found unchanged. */
+    long unchangedKeyframes() {
+        return matched.entrySet().stream()
+                .mapToLong(pair -> pair.getKey().keyframesOf(pair.getValue()))
+                .sum();
     }
 
     /** Gives each object that has no track yet the first of its candidates. */
@@ -164,17 +142,8 @@ final class CvatMatching {
                 .flatMap(known -> Stream.ofNullable(unmatched.get(known.getKey())));
     }
 
-    private boolean mayReplace(CvatObject object, Track track) {
-        return object.outdated().isEmpty() && !ofOtherParts.contains(track.id());
-    }
-
     private Stream<Track> numbered(CvatObject object) {
         return Stream.ofNullable(unmatched.get(object.tracks().get(0).group()));
-    }
-
-    private static boolean isInPlaceOf(CvatObject object, Track track) {
-        Map<Integer, Rle> masks = Pieces.byFrame(track.masks());
-        return !Collections.disjoint(masks.keySet(), object.masks().keySet()) && Pieces.fit(object.masks(), masks);
     }
 
     /** The masks of an object, and those that it had in frames of which the task says nothing. */

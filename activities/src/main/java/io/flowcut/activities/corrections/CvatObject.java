@@ -6,9 +6,9 @@ import io.flowcut.activities.formats.labels.CvatFrames;
 import io.flowcut.activities.formats.labels.CvatShape;
 import io.flowcut.activities.formats.labels.CvatTask.CvatTrack;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -28,12 +28,10 @@ import java.util.stream.Stream;
  * @param tracks what it is made of
  * @param masks by frame
  * @param known how many untouched masks it has of each track, by the numbers of {@link Known}
- * @param outdated the frames in which it has an untouched mask that a correction has replaced since
  */
-record CvatObject(
-        List<CvatTrack> tracks, NavigableMap<Integer, Rle> masks, Map<Integer, Integer> known, Set<Integer> outdated) {
+record CvatObject(List<CvatTrack> tracks, NavigableMap<Integer, Rle> masks, Map<Integer, Integer> known) {
     /** What a task does not show at all. */
-    static final CvatObject NOWHERE = new CvatObject(List.of(), new TreeMap<>(), Map.of(), Set.of());
+    static final CvatObject NOWHERE = new CvatObject(List.of(), new TreeMap<>(), Map.of());
 
     /**
      * The object that some tracks are. They are parts, which add up, or pieces of a track that CVAT cut at the border of two jobs. Where both
@@ -41,7 +39,6 @@ record CvatObject(
      */
     static CvatObject of(List<CvatTrack> group, CvatFrames frames, KnownTracks present) {
         Map<Integer, Integer> known = new TreeMap<>();
-        Set<Rle> replaced = Sets.newIdentityHashSet();
         Set<Rle> untouched = Sets.newIdentityHashSet();
         List<Map<Integer, Rle>> parts = new ArrayList<>();
         for (CvatTrack track : group) {
@@ -50,9 +47,6 @@ record CvatObject(
                 piece.put(frame, mask.mask());
                 untouched.add(mask.mask());
                 known.merge(mask.track(), 1, Integer::sum);
-                if (mask.track() < 0) {
-                    replaced.add(mask.mask());
-                }
             });
             piece.values().removeIf(mask -> mask.area() == 0);
             BinaryOperator<Rle> corrected = (here, there) -> untouched.contains(here) == untouched.contains(there)
@@ -65,9 +59,7 @@ record CvatObject(
         }
         NavigableMap<Integer, Rle> masks = new TreeMap<>();
         parts.forEach(part -> part.forEach((frame, mask) -> masks.merge(frame, mask, Rle::or)));
-        Set<Integer> outdated = new HashSet<>(masks.keySet());
-        outdated.removeIf(frame -> !replaced.contains(masks.get(frame)));
-        return new CvatObject(group, masks, known, outdated);
+        return new CvatObject(group, masks, known);
     }
 
     /** Tells of the mask of a track in each frame: one that was drawn, or one that nobody touched. */
@@ -111,10 +103,14 @@ record CvatObject(
         });
     }
 
-    /** Whether nobody changed a shape of it, nor merged or split it. */
-    boolean isUntouched() {
-        return tracks.get(0).group() > 0
-                && known.values().stream().mapToInt(Integer::intValue).sum() >= masks.size();
+    /** In how many keyframes it has exactly the mask of a track. */
+    long keyframesOf(Track track) {
+        return track.masks().stream()
+                .filter(mask -> Objects.equals(mask.mask(), masks.get(mask.frame())))
+                .filter(mask -> before(mask.frame())
+                        .anyMatch(shape -> shape.getKey() == mask.frame()
+                                && shape.getValue().keyframe()))
+                .count();
     }
 
     /** Its class, as far as a person gave one; they all agree. */

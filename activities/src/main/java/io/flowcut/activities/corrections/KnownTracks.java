@@ -16,13 +16,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The present tracks of a video, and the polygons that export writes of them, by which untouched masks are known again. */
@@ -102,14 +102,24 @@ final class KnownTracks {
         return seen(track, frame).isEmpty();
     }
 
-    private Optional<Rle> seen(int track, int frame) {
-        return TrackMask.at(visible.getOrDefault(track, List.of()), frame).map(TrackMask::mask);
+    /** The masks of a track without what other tracks hide, as an export has them. */
+    List<TrackMask> visible(int track) {
+        return visible.getOrDefault(track, List.of());
     }
 
-    /** Whether masks are those of a track as it was before a correction, and of no present one. */
-    boolean isOutdated(NavigableMap<Integer, Rle> masks) {
-        return removed.stream().anyMatch(track -> Pieces.areEqual(track, masks))
-                && tracks.values().stream().noneMatch(track -> Pieces.areEqual(track.masks(), masks));
+    /** Another state of the same video. It also knows the masks of this one, so that they stay exact in a file that has them. */
+    KnownTracks inState(List<Track> state) {
+        List<List<TrackMask>> others = new ArrayList<>(removed);
+        others.addAll(visible.values());
+        Set<String> all =
+                state.stream().map(track -> Corrections.digest(track.masks())).collect(Collectors.toSet());
+        return new KnownTracks(
+                new VideoTracks(video.videoId(), video.frames(), video.width(), video.height(), state),
+                new Corrections(List.of(), others, all));
+    }
+
+    private Optional<Rle> seen(int track, int frame) {
+        return TrackMask.at(visible(track), frame).map(TrackMask::mask);
     }
 
     /** The mask that a shape stands for when nobody touched it. */

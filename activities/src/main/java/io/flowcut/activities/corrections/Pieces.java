@@ -28,6 +28,11 @@ final class Pieces {
                 && track.stream().allMatch(mask -> Objects.equals(mask.mask(), masks.get(mask.frame())));
     }
 
+    /** Whether two tracks share frames, and show the same object in them. */
+    static boolean overlap(Map<Integer, Rle> masks, List<TrackMask> track) {
+        return track.stream().anyMatch(mask -> masks.containsKey(mask.frame())) && fit(masks, byFrame(track));
+    }
+
     /** Whether masks can be pieces of one track: they share no frame, or match in those that they share. */
     static boolean fit(Map<Integer, Rle> some, Map<Integer, Rle> others) {
         DoubleSummaryStatistics ious = new DoubleSummaryStatistics();

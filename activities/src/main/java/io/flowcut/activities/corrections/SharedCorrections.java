@@ -94,14 +94,6 @@ final class SharedCorrections {
                         .toList());
     }
 
-    /** The numbers here of the tracks of some files. */
-    Set<Integer> numbersOf(Predicate<String> files) {
-        return borrowed.stream()
-                .filter(one -> files.test(one.file()))
-                .map(one -> one.shown().id())
-                .collect(Collectors.toSet());
-    }
-
     /**
      * What this part stores after an edit.
      *

@@ -2,6 +2,8 @@ package io.flowcut.activities.corrections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.objects.Polygons;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
@@ -12,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -49,8 +50,9 @@ class CvatFuzzTest {
         Files.delete(file);
     }
 
-    private static CvatImport.Result compare(CvatImport read) {
-        return read.compare(read.tasks().get(0), VIDEO, Corrections.NONE, Set.of(), true);
+    private CvatImport.Result compare(CvatImport read) {
+        CvatHistory none = new CvatHistory(DiskFiles.FAST, Location.of(Path.of(file + "-output")), "video");
+        return read.compare(read.tasks().get(0), VIDEO, Corrections.NONE, none, true);
     }
 
     @Property(tries = 500, seed = "15")

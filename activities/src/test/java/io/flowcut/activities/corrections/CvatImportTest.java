@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.formats.export.CvatExport;
 import io.flowcut.activities.formats.labels.CvatTask;
@@ -13,6 +16,7 @@ import io.flowcut.activities.objects.Outline;
 import io.flowcut.activities.objects.Polygons;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.workflows.error.FlowCutException;
@@ -63,13 +67,17 @@ class CvatImportTest {
         return new CvatXml().task("task", 1, "clip", "clip.mp4", FRAMES, 0, 1);
     }
 
+    private CvatHistory history() {
+        return new CvatHistory(DiskFiles.FAST, Location.of(folder), "video");
+    }
+
     private CvatImport read(CvatXml xml) throws IOException {
         return new CvatImport(xml.write(folder.resolve("corrected.xml"), false));
     }
 
     private CvatImport.Result compare(CvatXml xml) throws IOException {
         CvatImport file = read(xml);
-        return file.compare(file.tasks().get(0), VIDEO, Corrections.NONE, Set.of(), false);
+        return file.compare(file.tasks().get(0), VIDEO, Corrections.NONE, history(), false);
     }
 
     /** The masks of a track after the import, by frame. */
@@ -202,7 +210,7 @@ class CvatImportTest {
         CvatXml xml = task().track(moving(1, 16), ALL);
         assertThatThrownBy(() -> compare(xml)).hasMessageContaining("has none of the polygons");
         CvatImport file = read(xml);
-        assertThat(file.compare(file.tasks().get(0), VIDEO, Corrections.NONE, Set.of(), true)
+        assertThat(file.compare(file.tasks().get(0), VIDEO, Corrections.NONE, history(), true)
                         .added())
                 .isEqualTo(1);
     }
@@ -235,7 +243,7 @@ class CvatImportTest {
     private CvatImport.Result again(CvatXml xml, CvatImport.Result earlier) throws IOException {
         Corrections corrections = earlier.corrections().orElseThrow();
         CvatImport file = read(xml);
-        return file.compare(file.tasks().get(0), VIDEO, corrections, Set.of(), false);
+        return file.compare(file.tasks().get(0), VIDEO, corrections, history(), false);
     }
 
     @Test
@@ -332,8 +340,8 @@ class CvatImportTest {
         return edits.corrections();
     }
 
-    private static CvatImport.Result after(Corrections earlier, CvatImport file) {
-        return file.compare(file.tasks().get(0), VIDEO, earlier, Set.of(), false);
+    private CvatImport.Result after(Corrections earlier, CvatImport file) {
+        return file.compare(file.tasks().get(0), VIDEO, earlier, history(), false);
     }
 
     @Test
@@ -378,15 +386,144 @@ class CvatImportTest {
         assertThat(masks(result, 1).get(9).boundingBox()).containsExactly(30, 0, 10, 10);
     }
 
-    @Test
-    void aTrackOfAnotherPartOfTheVideoIsNotDeletedByAFileThatLacksIt() throws IOException {
-        Corrections drawn = edited(edits -> edits.add(Map.of(0, box(50, 40, 60, 46))));
-        CvatImport file = read(task().track(UPPER, ALL).track(LOWER, ALL));
+    private static final Consumer<TrackEdits> DRAW = edits -> edits.add(Map.of(0, box(50, 40, 60, 46)));
 
-        assertThat(file.compare(file.tasks().get(0), VIDEO, drawn, Set.of(3), false)
-                        .corrections())
-                .isEmpty();
+    /** Records an export of the corrected tracks, and returns these. */
+    private List<Track> export(Corrections corrections) {
+        List<Track> tracks = corrections.apply(VIDEO.tracks());
+        history().recordExport(Sha256.of(json(tracks)), tracks);
+        return tracks;
+    }
+
+    /** A task with some tracks and their classes, as CVAT returns it: without the fingerprint of the export. */
+    private CvatImport fromCvat(List<Track> tracks) throws IOException {
+        CvatXml xml = task();
+        tracks.forEach(track -> xml.track(track, ALL)
+                .edit(text -> text.replace("label=\"object\"", "label=\"" + track.className() + "\"")));
+        return read(xml).with(CvatImport.Option.NAMED_TRACKS, true);
+    }
+
+    private static Track moved(Track track, int frame) {
+        List<TrackMask> masks = new ArrayList<>(track.masks());
+        masks.set(frame, new TrackMask(frame, box(30, 0, 40, 10), 1));
+        return track.with(masks);
+    }
+
+    private static Track named(Track track, String name) {
+        return new Track(track.id(), 1, track.masks(), new TrackClass(name, null));
+    }
+
+    /** The id, the class and the number of masks of each track after an import. */
+    private static List<String> described(CvatImport.Result result) {
+        return result.corrections().orElseThrow().apply(VIDEO.tracks()).stream()
+                .map(track -> track.id() + " " + track.className() + " "
+                        + track.masks().size())
+                .toList();
+    }
+
+    @Test
+    void whatPeopleDrewAndRenamedAfterTheExportStays() throws IOException {
+        List<Track> exported = export(edited(edits -> edits.name(1, "rat")));
+        Corrections later = edited(DRAW.andThen(edits -> edits.name(1, "mouse")));
+        export(later);
+
+        CvatImport.Result unchanged = after(later, fromCvat(exported));
+        CvatImport.Result edited = after(later, fromCvat(List.of(moved(exported.get(0), 9))));
+
+        assertThat(unchanged.corrections()).isEmpty();
+        assertThat(unchanged.kept()).isEqualTo(2);
+        assertThat(described(edited)).containsExactly("1 mouse 16", "3 object 1");
+        assertThat(masks(edited, 1).get(9).boundingBox()).containsExactly(30, 0, 10, 10);
+    }
+
+    @Test
+    void aDrawnTrackIsDeletedOnlyByAFileWhoseExportHadIt() throws IOException {
+        Corrections drawn = edited(DRAW);
+        CvatImport file = fromCvat(VIDEO.tracks());
+        assertThat(after(drawn, file).corrections()).isEmpty();
+
+        export(drawn);
+
         assertThat(after(drawn, file).deletedChecked()).containsExactly(3);
+    }
+
+    @Test
+    void anEditAndANameReachThePiecesOfATrackThatWasSplitSince() throws IOException {
+        Corrections split = edited(edits -> edits.split(1, 6));
+
+        CvatImport.Result result = after(split, fromCvat(List.of(named(moved(UPPER, 9), "rat"), LOWER)));
+
+        assertThat(described(result)).containsExactly("1 rat 6", "2 object 16", "3 rat 10");
+        assertThat(masks(result, 3).get(9).boundingBox()).containsExactly(30, 0, 10, 10);
+    }
+
+    @Test
+    void aPieceThatTheFileSplitsOffHasTheNameThatItsTrackGotSince() throws IOException {
+        Track head = UPPER.with(UPPER.masks().subList(0, 6));
+        Track tail = UPPER.with(UPPER.masks().subList(6, FRAMES)).numbered(7);
+        CvatImport file =
+                read(task().track(head, ALL).outside(6).track(tail, ALL).track(LOWER, ALL));
+
+        CvatImport.Result result =
+                after(edited(edits -> edits.name(1, "rat")), file.with(CvatImport.Option.NAMED_TRACKS, true));
+
+        assertThat(described(result)).containsExactly("1 rat 6", "2 object 16", "3 rat 10");
+    }
+
+    @Test
+    void aConflictIsRefusedWithItsTrackUnlessTheFileIsToOverwrite() throws IOException {
+        record Conflict(Consumer<TrackEdits> here, List<Track> inFile) {}
+        for (Conflict conflict : List.of(
+                new Conflict(edits -> edits.name(1, "mouse"), List.of(named(UPPER, "rat"), LOWER)),
+                new Conflict(edits -> edits.name(1, "mouse"), List.of(LOWER)),
+                new Conflict(edits -> edits.delete(1), List.of(moved(UPPER, 9), LOWER)),
+                new Conflict(edits -> edits.delete(1), List.of(named(UPPER, "rat"), LOWER)),
+                new Conflict(edits -> edits.cut(1, 8, 12), List.of(moved(UPPER, 9), LOWER)),
+                new Conflict(edits -> edits.mend(1, Map.of(9, box(40, 0, 50, 10))), List.of(LOWER)),
+                new Conflict(edits -> edits.mend(1, Map.of(9, box(40, 0, 50, 10))), List.of(moved(UPPER, 9), LOWER)))) {
+            Corrections later = edited(conflict.here());
+            CvatImport file = fromCvat(conflict.inFile());
+
+            assertThatThrownBy(() -> after(later, file)).hasMessageContainingAll("in track 1;", "--overwrite");
+            assertThat(described(after(later, file.with(CvatImport.Option.OVERWRITE, true))))
+                    .hasSameSizeAs(conflict.inFile());
+        }
+    }
+
+    @Test
+    void aTaskThatIsCorrectedFurtherAfterItsImportDoesNotConflictWithItself() throws IOException {
+        String first = drawn(3, 50, 0, 60, 10, 0);
+        CvatImport.Result earlier = compare(
+                task().track(UPPER, ALL).track(LOWER, ALL).raw("label=\"object\"", first + drawn(4, 50, 0, 60, 10, 0)));
+        history().recordImport(earlier.state());
+
+        CvatImport.Result result = again(
+                task().track(UPPER, ALL).track(LOWER, ALL).raw("label=\"object\"", first + drawn(4, 52, 0, 62, 10, 0)),
+                earlier);
+
+        assertThat(counts(result)).containsExactly(1, 0, 0);
+        assertThat(masks(result, 3)).containsEntry(4, box(52, 0, 62, 10));
+    }
+
+    @Test
+    void afterLabellingWithOtherClassesOnlyWhatTheFileChangedIsTaken() throws IOException {
+        List<Track> exported = List.of(named(UPPER, "cat"), named(LOWER, "cat"));
+        history().recordExport("earlier", exported);
+        Track third = new Track(3, 0.7, List.of(new TrackMask(0, box(50, 40, 60, 46), 0.7)));
+        List<Track> found = List.of(named(moving(1, 29), "dog"), named(moving(2, 5), "dog"), named(third, "ball"));
+        CvatImport file = fromCvat(List.of(exported.get(0), named(LOWER, "fox")));
+
+        CvatImport.Result result = file.compare(
+                file.tasks().get(0),
+                new VideoTracks("clip", FRAMES, 64, 48, found),
+                Corrections.NONE,
+                history(),
+                false);
+
+        assertThat(result.corrections().orElseThrow().apply(found))
+                .extracting(Track::className)
+                .containsExactly("fox", "dog", "ball");
+        assertThat(result.outdated()).isEqualTo(1);
     }
 
     @Test
@@ -550,7 +687,7 @@ class CvatImportTest {
         assertThat(stored.tracks()).containsExactly(new CheckedTrack(new Track(1, 1, masks), "car", Map.of()));
         VideoTracks present = new VideoTracks("clip", FRAMES, 64, 48, List.of(LOWER));
         CvatImport file = read(task().track(UPPER, ALL).track(LOWER, ALL));
-        assertThat(file.compare(file.tasks().get(0), present, stored, Set.of(), false)
+        assertThat(file.compare(file.tasks().get(0), present, stored, history(), false)
                         .corrections())
                 .isEmpty();
         assertThat(new Corrections(

@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.corrections.CvatHistory;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.export.DatasetImages;
 import io.flowcut.activities.formats.export.Export;
@@ -229,6 +230,9 @@ final class ExportCommand extends BaseCommand {
             export.images().with(images -> leaveOut(images.missing(), dataset));
         }
         write(export);
+        if (format == ExportFormat.cvat) {
+            run.ifPresent(one -> CvatHistory.recordExport(files, folder, one, dataset, dataset.videos(), this::note));
+        }
         opened.releasedScores()
                 .flatMap(scores -> scores.unknown().stream().findFirst())
                 .filter(name -> format == ExportFormat.table)

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
             "Import the corrections that you made in CVAT.",
             "",
             "Reads what CVAT exports as \"CVAT for video 1.1\" of a task, a job or a project. Corrected tracks replace FlowCut's, new ones are added, deleted ones"
-                    + " stay deleted, also when the videos are labelled again. Masks that nobody touched stay as they are."
+                    + " stay deleted, also when the videos are labelled again. Only what the file changed since its export is applied, so later corrections stay."
         },
         footer = {"", "Example:", "  flowcut import corrected.zip --into out/clip"})
 final class ImportCommand extends BaseCommand {
@@ -48,7 +48,7 @@ final class ImportCommand extends BaseCommand {
     @Option(
             names = "--overwrite",
             description =
-                    "Let the file replace corrections that were made after its export, or in another part of the video.")
+                    "Let the file replace all corrections that were made after its export. Without this option, a conflict is refused.")
     private boolean overwrite;
 
     @Mixin
@@ -69,12 +69,11 @@ final class ImportCommand extends BaseCommand {
             printf("%s: %s%n", imported.video(), changes.corrections().isEmpty() ? "nothing was changed" : counts);
             if (changes.outdated() > 0) {
                 note(imported.video() + " was labelled again since the export: " + changes.outdated()
-                        + " untouched tracks of the file are left out, and none is deleted; --approve takes them");
+                        + " untouched tracks of the file are left out; --approve takes them");
             }
             if (changes.kept() > 0) {
                 note(imported.video() + ": " + changes.kept()
-                        + " tracks keep corrections that were made after the export,"
-                        + " or in another part of the video; --overwrite takes them back");
+                        + " tracks keep corrections that the file lacks; --overwrite takes them back");
             }
             if (!changes.deletedChecked().isEmpty()) {
                 note(imported.video() + ": the file lacks the checked tracks " + changes.deletedChecked()

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.SpelledPath;
 import io.flowcut.activities.corrections.Corrections;
+import io.flowcut.activities.corrections.CvatHistory;
 import io.flowcut.activities.corrections.CvatImport;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
@@ -227,6 +228,7 @@ final class ReviewCommand extends BaseCommand {
             CvatExport.writeForReview(dataset, video, found, folder, file);
             println("-> " + zips.resolve(file));
         });
+        CvatHistory.recordExport(DiskFiles.FAST, Location.of(path), run, dataset, byVideo.keySet(), this::note);
         if (doubts.isEmpty()) {
             println("no doubtful tracks");
         }

@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
+import io.flowcut.activities.corrections.CvatHistory;
 import io.flowcut.activities.corrections.CvatImport;
 import io.flowcut.activities.formats.labels.CvatTask;
 import io.flowcut.activities.output.Outcomes;
@@ -15,12 +16,10 @@ import io.flowcut.worker.output.Revision;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToDoubleBiFunction;
 
@@ -67,23 +66,26 @@ public record CorrectionImport(FlowCutConfig config, String out) {
                     (task, video) -> file.evidence(task, VideoTracks.read(store, video), checked.of(video.info()));
             List<String> otherTasks = new ArrayList<>();
             List<Imported> imported = new ArrayList<>();
-            Set<String> corrected = new HashSet<>();
+            List<Runnable> records = new ArrayList<>();
             boolean classes = !file.classes().isEmpty() && checked.putClasses(file.classes());
             for (var one : new TaskVideos(out, videos, evidence).find(file.tasks(), wanted, otherTasks::add)) {
                 VideoResult video = Objects.requireNonNull(videos.get(one.video()));
                 VideoInfo info = video.info();
                 VideoTracks found = VideoTracks.read(store, video);
-                CvatImport.Result changes = file.compare(
-                        one.task(), found, checked.of(info), checked.ofOtherParts(info), wanted.isPresent());
+                CvatHistory history = new CvatHistory(storage.files(), output.root(), info.digest());
+                CvatImport.Result changes =
+                        file.compare(one.task(), found, checked.of(info), history, wanted.isPresent());
                 imported.add(new Imported(one.video(), changes));
                 changes.corrections().ifPresent(corrections -> {
                     checked.put(Map.of(info, corrections));
-                    corrected.add(info.digest());
+                    records.add(() -> history.recordImport(changes.state()));
                 });
             }
-            if (!corrected.isEmpty() || classes || base.lacksCorrections()) {
+            if (!records.isEmpty() || classes || base.lacksCorrections()) {
                 writer.recordCorrections(base);
                 checked.write();
+                // If the record came first, a repeated import after a kill would find nothing to apply.
+                records.forEach(Runnable::run);
                 new Revision(writer).commit();
             }
             List<String> left = new ArrayList<>(file.unread());

@@ -148,6 +148,25 @@ class ImportCommandTest extends CommandTest {
                 .isZero();
     }
 
+    @Test
+    void aFileIsMergedAgainstItsOwnExportAlsoInAMovedOutput() throws IOException {
+        generate();
+        export("labels", "first.zip");
+        edit("first.zip", "drawn.xml", xml -> xml.replace("</annotations>", DRAWN + "</annotations>"));
+        assertThat(importInto("labels", "drawn.xml", "--classes"))
+                .as(err.toString())
+                .isZero();
+        export("labels", "second.zip");
+        Files.move(folder.resolve("labels"), folder.resolve("moved"));
+        // Both files have the same tracks, but only the second one has deleted the car.
+        edit("second.zip", "deleted.xml", xml -> xml.replaceAll("(?s)<track [^>]*\"car\".*?</track>", ""));
+
+        assertThat(importInto("moved", "first.zip")).as(err.toString()).isZero();
+        assertThat(tracks("moved").keySet()).containsExactly(1, 2, 3);
+        assertThat(importInto("moved", "deleted.xml")).as(err.toString()).isZero();
+        assertThat(tracks("moved").keySet()).containsExactly(1, 2);
+    }
+
     /** A project of both videos and of one that was never labelled, then one job of it, which has no name. */
     @Test
     void eachTaskOfAProjectGoesToItsOwnVideo() throws IOException {
@@ -185,7 +204,8 @@ class ImportCommandTest extends CommandTest {
                 "job.xml",
                 xml -> xml.replaceAll("<(/?)task>", "<$1job>").replaceAll("<name>seed.*?</name>", ""));
         assertThat(importInto("labels", "job.xml")).as(err.toString()).isZero();
-        assertThat(out.toString()).endsWith(VIDEO + ": 0 tracks corrected, 0 added, 1 deleted\n");
+        assertThat(out.toString()).endsWith(VIDEO + ": nothing was changed\n");
+        assertThat(tracks("labels").keySet()).containsExactly(1, 2, 3);
         edit(
                 "second.zip",
                 "nameless.xml",

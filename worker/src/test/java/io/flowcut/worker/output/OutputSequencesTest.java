@@ -332,7 +332,8 @@ class OutputSequencesTest {
                 // The label list gives the numbers in an output that is no collection.
                 numbers.clear();
             }
-            CvatImport task = new CvatImport(file).with(CvatImport.Option.CLASSES, true);
+            CvatImport task =
+                    new CvatImport(file).with(CvatImport.Option.CLASSES, true).with(CvatImport.Option.OVERWRITE, true);
             CorrectionImport run = new CorrectionImport(writer().config(), out.toString());
             apply(
                     model -> model.naming(video, name),

@@ -1,5 +1,6 @@
 package io.flowcut.activities.formats.export;
 
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -38,7 +39,8 @@ public record CvatExport(LabelledDataset dataset, int every, PolygonLoss loss) {
     private static final String HEAD = """
             <?xml version="1.0" encoding="UTF-8"?><annotations><version>1.1</version><meta><task><name>%s</name>\
             <size>%s</size><mode>interpolation</mode><start_frame>0</start_frame><stop_frame>%s</stop_frame>\
-            <labels>%s</labels><original_size><width>%s</width><height>%s</height></original_size></task></meta>""";
+            <labels>%s</labels><original_size><width>%s</width><height>%s</height></original_size>\
+            <flowcut_export>%s</flowcut_export></task></meta>""";
     private static final String TRACK = "\n  <track id=\"%s\" label=\"%s\" source=\"auto\" group_id=\"%s\">";
     private static final String POLYGON =
             "\n    <polygon frame=\"%s\" keyframe=\"1\" outside=\"%s\" occluded=\"0\" points=\"%s\" z_order=\"0\"/>";
@@ -83,9 +85,16 @@ public record CvatExport(LabelledDataset dataset, int every, PolygonLoss loss) {
                 .map(label -> "<label><name>" + escaped(label) + "</name><attributes/></label>")
                 .collect(Collectors.joining());
         int frames = video.frames();
-        xml.write(HEAD.formatted(escaped(video.name()), frames, frames - 1, labels, video.width(), video.height()));
         // Import keeps every label of tracks that have classes, so they have to go out with their names.
         Map<Integer, String> classes = dataset.categoryNames();
+        xml.write(HEAD.formatted(
+                escaped(video.name()),
+                frames,
+                frames - 1,
+                labels,
+                video.width(),
+                video.height(),
+                fingerprint(tracks, classes)));
         for (int i = 0; i < tracks.size(); i++) {
             LabelledTrack track = tracks.get(i);
             boolean doubtful = doubts.stream().anyMatch(doubt -> doubt.track() == track.id());
@@ -94,6 +103,18 @@ public record CvatExport(LabelledDataset dataset, int every, PolygonLoss loss) {
         }
         xml.write("</annotations>");
         xml.flush();
+    }
+
+    /** Identifies the state of a video's tracks, so that an import can find what a file was exported from. */
+    public static String fingerprint(List<LabelledTrack> tracks, Map<Integer, String> classes) {
+        Sha256 digest = new Sha256();
+        for (LabelledTrack track : tracks) {
+            digest.text(track.id() + " " + classes.get(track.category()));
+            track.masks()
+                    .forEach(
+                            mask -> digest.text(mask.frame() + " " + mask.mask().compressed()));
+        }
+        return digest.hex();
     }
 
     private static String escaped(String text) {

@@ -24,6 +24,7 @@ final class CvatMeta {
         private String name = "";
         private String source = "";
         private String subset = "";
+        private String fingerprint = "";
         private int size;
         private int start;
         private int stop;
@@ -53,7 +54,7 @@ final class CvatMeta {
             List<CvatTrack> moved = tracks.stream()
                     .map(track -> track.mapped(offset, shape -> shape))
                     .toList();
-            return new CvatTask(names, !id.isEmpty() || !source.isEmpty(), shown, width, height, moved);
+            return new CvatTask(names, !id.isEmpty() || !source.isEmpty(), fingerprint, shown, width, height, moved);
         }
     }
 
@@ -89,6 +90,7 @@ final class CvatMeta {
             case "id" -> task.id = text.strip();
             case "name" -> task.name = text.strip();
             case "source" -> task.source = text.strip();
+            case "flowcut_export" -> task.fingerprint = text.strip();
             case "subset" -> task.subset = text.strip();
             case "size" -> task.size = element.whole("size", text);
             case "start_frame" -> task.start = element.whole("start_frame", text);

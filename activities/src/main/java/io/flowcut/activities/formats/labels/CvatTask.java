@@ -13,12 +13,14 @@ import java.util.function.UnaryOperator;
  *
  * @param names what its video may be called, the surest first: the name of its file, then that of the task; none for a job
  * @param exported whether CVAT wrote it, and not FlowCut
+ * @param fingerprint that of the exported tracks; empty unless FlowCut wrote it, since CVAT drops it
  * @param shown the frames that it shows; empty where the file does not say, which stands for all
  * @param width of a frame; like the height, 0 where the file does not say
  */
 public record CvatTask(
         List<String> names,
         boolean exported,
+        String fingerprint,
         Optional<CvatFrames> shown,
         int width,
         int height,
@@ -75,7 +77,7 @@ public record CvatTask(
         List<CvatTrack> scaled = tracks.stream()
                 .map(track -> track.mapped(0, shape -> shape.scaled(x, y)))
                 .toList();
-        return new CvatTask(names, exported, shown, video.width(), video.height(), scaled);
+        return new CvatTask(names, exported, fingerprint, shown, video.width(), video.height(), scaled);
     }
 
     public CvatFrames frames(VideoTracks video) {
