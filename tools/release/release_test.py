@@ -57,7 +57,7 @@ PUBLIC = [
     "io.flowcut.workflows.training.Validation",
 ]
 # The signal by which FlowCut's own videos report to their parent.
-INTERNAL = "io.flowcut.workflows.dataset.LabellingControls#videoEnded(io.flowcut.workflows.video.VideoEnd{})"
+INTERNAL = "io.flowcut.workflows.dataset.LabellingControls#videoEnded(io.flowcut.workflows.video.VideoEnd,{})"
 
 
 def run(*command, **options):
@@ -77,7 +77,8 @@ def compare(old, new):
         "--error-on-binary-incompatibility",
         "--error-on-source-incompatibility",
     ]
-    arguments += ["--exclude", f"{INTERNAL.format('')};{INTERNAL.format(',java.lang.Object')}"]
+    signals = map(INTERNAL.format, ("java.lang.Object", "io.flowcut.workflows.video.VideoEnd"))
+    arguments += ["--exclude", ";".join(signals)]
     for side, home in (("old", old), ("new", new)):
         jars = [*home.glob("flowcut-worker-*.jar"), *home.glob("lib/flowcut-workflows-*.jar")]
         arguments += [f"--{side}", ";".join(map(str, jars))]

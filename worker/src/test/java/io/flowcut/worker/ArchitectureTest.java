@@ -227,8 +227,6 @@ class ArchitectureTest {
         }
         noClasses()
                 .that(others.and(not(resideInAnyPackage(folders.toArray(String[]::new)))))
-                // It tells what earlier releases made of the settings.
-                .and(not(simpleName("ReleasedVideoLabelling")))
                 .should()
                 .dependOnClassesThat(equivalentTo(RequestedMethod.Proposer.class))
                 .check(classes);

@@ -21,8 +21,7 @@ public final class Restarts {
     public static boolean mend(TemporalFailure failure) {
         return FailureCause.of(failure).type().equals(ErrorType.LOST_ARTIFACT.typeName())
                 && !CancellationScope.current().isCancelRequested()
-                && count() < MOST
-                && Workflow.getVersion("begins again", Workflow.DEFAULT_VERSION, 1) == 1;
+                && count() < MOST;
     }
 
     /** Continues the workflow as new; does not return. */

@@ -14,7 +14,7 @@ import ch.qos.logback.core.read.CyclicBufferAppender;
 import io.flowcut.activities.base.storage.SharedFolders;
 import io.flowcut.activities.models.python.ModelOutput;
 import io.flowcut.worker.config.LogConfig;
-import io.flowcut.workflows.dataset.Labelling;
+import io.flowcut.workflows.request.LabelVideosImpl;
 import java.nio.file.Path;
 import java.util.logging.Handler;
 import java.util.stream.IntStream;
@@ -89,7 +89,7 @@ final class Logging {
             CONTEXT.getLogger(ModelOutput.LOGGER).addAppender(console(timed));
             CONTEXT.getLogger(OURS).detachAppender(CONSOLE);
             CONTEXT.getLogger(OURS).addAppender(console);
-            CONTEXT.getLogger(Labelling.FAILED_VIDEOS).addAppender(console);
+            CONTEXT.getLogger(LabelVideosImpl.FAILED_VIDEOS).addAppender(console);
         }
     }
 

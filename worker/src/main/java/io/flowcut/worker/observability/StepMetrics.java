@@ -5,7 +5,7 @@ import io.flowcut.activities.base.storage.StorageListener;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.RetryPolicy;
-import io.flowcut.workflows.upgrade.PlanVersion;
+import io.flowcut.workflows.upgrade.WrongWorker;
 import io.flowcut.workflows.video.ChunkActivities.FlowDone;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
@@ -91,7 +91,7 @@ final class StepMetrics extends AroundActivities implements StorageListener {
     private static String outcome(Throwable thrown) {
         if (thrown instanceof ApplicationFailure failure) {
             boolean handedOn = failure.getType().equals(RetryPolicy.WORKER_STOPPING)
-                    || PlanVersion.refusedBy(failure).isPresent();
+                    || WrongWorker.outdatedVersion(failure).isPresent();
             return handedOn ? "interrupted" : "failed";
         }
         if (thrown instanceof StepStoppedException stopped) {

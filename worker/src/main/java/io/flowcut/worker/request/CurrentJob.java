@@ -60,10 +60,7 @@ record CurrentJob(FlowCutConfig worker, Storage storage, RunTracking tracking) {
                 return admission.admit(job, opening.lookUp());
             } catch (OutputTaken e) {
                 // The workflow offers the step again after a timer, so the wait takes no slot that the owner may need.
-                throw opening.waitsForOwner()
-                        ? WrongWorker.failure(
-                                Activity.getExecutionContext().getInfo().getActivityType(), e.waits())
-                        : e;
+                throw opening.waitsForOwner() ? WrongWorker.failure(e.waits()) : e;
             }
         } catch (FlowCutException e) {
             String output = new JobHistory(client, job).sharedOutput();

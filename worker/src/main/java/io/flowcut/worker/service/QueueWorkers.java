@@ -12,7 +12,8 @@ import io.flowcut.workflows.request.SelfTrainImpl;
 import io.flowcut.workflows.request.TrainModelImpl;
 import io.flowcut.workflows.tracking.TrackJobActivities;
 import io.flowcut.workflows.tracking.TrackJobImpl;
-import io.flowcut.workflows.upgrade.NewerWorker;
+import io.flowcut.workflows.upgrade.RefusedSteps;
+import io.flowcut.workflows.upgrade.UnknownSteps;
 import io.flowcut.workflows.video.Capacity;
 import io.flowcut.workflows.video.VideoWorkflowImpl;
 import io.temporal.activity.ActivityExecutionContext;
@@ -104,7 +105,7 @@ final class QueueWorkers extends AroundActivities {
 
     /** To be among the interceptors of the factory. */
     List<WorkerInterceptor> interceptors() {
-        List<WorkerInterceptor> all = new ArrayList<>(List.of(guard, this, new NewerWorker()));
+        List<WorkerInterceptor> all = new ArrayList<>(List.of(guard, this, new RefusedSteps()));
         if (setup == Setup.CLUSTER) {
             // The gate is outside of the others, so a refused step does not count as work.
             all.addAll(List.of(Capacity.countedBy(slotsOfAll::last), new JobContexts(), new ResetJobs(), gate));
@@ -154,7 +155,7 @@ final class QueueWorkers extends AroundActivities {
             version.ifPresent(own -> options.setDeploymentOptions(WorkerDeploymentOptions.newBuilder()
                     .setUseVersioning(true)
                     .setVersion(own)
-                    // A job of weeks needs no workers of weeks ago: every change of a workflow keeps replaying.
+                    // A job of weeks needs no workers of weeks ago, since the next release replays its history.
                     .setDefaultVersioningBehavior(VersioningBehavior.AUTO_UPGRADE)
                     .build()));
             Worker worker = add(factory, queue.taskQueue(), options, steps);
@@ -192,6 +193,7 @@ final class QueueWorkers extends AroundActivities {
     private Worker add(WorkerFactory factory, String queue, WorkerOptions.Builder options, Steps steps) {
         Worker worker = factory.newWorker(queue, options.build());
         worker.registerActivitiesImplementations(steps.activities().toArray());
+        worker.registerActivitiesImplementations(new UnknownSteps());
         workers.add(worker);
         return worker;
     }

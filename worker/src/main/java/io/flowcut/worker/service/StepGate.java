@@ -224,9 +224,7 @@ final class StepGate extends WorkerInterceptorBase {
     private ApplicationFailure handBack(ActivityInfo step, int refusals, String waits) {
         refused = true;
         Duration delay = rests.noteRefused(step, refusals);
-        return refusals < MOST_REFUSALS
-                ? WrongWorker.requeued(step.getActivityType(), waits, delay)
-                : WrongWorker.failure(step.getActivityType(), waits);
+        return refusals < MOST_REFUSALS ? WrongWorker.requeued(waits, delay) : WrongWorker.failure(waits);
     }
 
     /** A cause is logged once a minute. */

@@ -9,7 +9,6 @@ import io.flowcut.workflows.video.VideoSource;
 import io.temporal.activity.ActivityInterface;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Reading the manifest and putting the dataset together. */
 @ActivityInterface
@@ -62,8 +61,7 @@ public interface DatasetActivities {
     /** Adds outcomes to those in the store, a tree of small objects; returns the reference to the new root. */
     ArtifactRef recordOutcomes(OutcomesRequest request);
 
-    /** Writes a video's masks; idempotent. Returns its time, which workers of earlier releases do not. */
-    @Nullable
+    /** Writes a video's masks; idempotent. Returns the time that this took. */
     StepStats exportMasks(ExportRequest request);
 
     /** Writes annotations.json and segments.json and returns the counts. */

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param retryOf outcomes whose failed videos are gone over once more; empty in the first pass, over all videos
  * @param next position of the first video that this pass has not begun yet
  * @param left videos that this pass has not finished yet
- * @param carried those of them that are in work, {@value VideoWindow#MOST_IN_WORK} at most
+ * @param carried those of them that are in work, 200 at most
  * @param failedVideos videos whose last outcome is a failure
  * @param frames frames of the videos that were labelled
  * @param gpu what the videos that ended have taken of the GPU queue's workers

@@ -44,10 +44,10 @@ public interface LabellingControls {
     /**
      * How a video ended; every video reports that, just before its workflow closes.
      *
-     * @param newer takes the place of {@code known} where not every release can read the report
+     * @param ofLastRelease the report of a video of 0.8.0, which passed null as the first argument
      * @hidden
      */
     @SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on methods, which Error Prone does not know
     @SignalMethod(name = VideoWorkflow.ENDED_SIGNAL)
-    void videoEnded(@Nullable VideoEnd known, @Nullable Object newer);
+    void videoEnded(@Nullable VideoEnd report, @Nullable VideoEnd ofLastRelease);
 }

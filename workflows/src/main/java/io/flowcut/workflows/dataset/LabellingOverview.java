@@ -7,7 +7,7 @@ import java.util.List;
 /** The answers to three queries of {@link LabellingControls} in one, since Temporal Cloud bills each query. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record LabellingOverview(Progress progress, FailureReport failures, List<RunningVideo> running) {
-    /** The name of the query. Workers of 0.6.0 and earlier do not know it. */
+    /** The name of the query. */
     public static final String QUERY = "overview";
 
     public static LabellingOverview of(LabellingControls job) {

@@ -19,8 +19,8 @@ import java.util.Optional;
 @ActivityInterface
 public interface SelfTrainActivities {
     /**
-     * A request that was understood. The stages get what was made of it here, because an older worker would take a newer setting for a typing
-     * error, or use defaults of its own.
+     * A request that was understood. The stages get what was made of it here, so that the defaults of the worker that runs a stage do
+     * not change it.
      *
      * @param output URI of the output folder
      * @param job key of the MLflow run: the id by which that folder is known as that of this request, and then a digest of its inputs

@@ -7,7 +7,6 @@ import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.Restarts;
 import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.Timers;
 import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.LabelResult;
@@ -23,11 +22,9 @@ import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingActivities;
 import io.flowcut.workflows.training.TrainingRequest;
-import io.flowcut.workflows.upgrade.NewerWorker;
 import io.temporal.api.enums.v1.WorkflowIdReusePolicy;
 import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.CanceledFailure;
-import io.temporal.failure.ChildWorkflowFailure;
 import io.temporal.failure.TemporalFailure;
 import io.temporal.failure.TimeoutFailure;
 import io.temporal.workflow.CancellationScope;
@@ -51,9 +48,6 @@ import org.slf4j.Logger;
 public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkflows.SelfTrain {
     private static final Logger LOG = Workflow.getLogger(SelfTrainImpl.class);
     private static final int STAGES = SelfTrainStage.values().length;
-
-    /** Between two attempts at the assembly. All pauses together take about a day. */
-    private static final Duration LONGEST_PAUSE = Duration.ofHours(5);
 
     /** Long enough for a node to start, or for a busy worker to end a leg of another training. */
     private static final Duration WAIT_FOR_TRAINER = Duration.ofMinutes(15);
@@ -95,8 +89,7 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
 
     /** Only workers that train need the weights to start from, so one of these is asked before days of labelling. */
     private void checkWeights(NetworkConfig network) {
-        if (network.weights().isEmpty()
-                || Workflow.getVersion("checks the weights", Workflow.DEFAULT_VERSION, 1) != 1) {
+        if (network.weights().isEmpty()) {
             return;
         }
         try {
@@ -143,7 +136,7 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
             String id = SelfTrainStage.copyId(Workflow.getInfo().getWorkflowId());
             execute(stages, SelfTrainStage.LABEL, id, LabelResult.class, request, copy);
         }
-        AssembleResult dataset = assemble(stages);
+        AssembleResult dataset = child(stages, SelfTrainStage.ASSEMBLE, AssembleResult.class, stages.assembly());
         boolean learns = stages.learning().isPresent();
         TrainingRequest opened =
                 learns ? activities.to("Look for the model of an earlier round").openLearning(stages, dataset) : asked;
@@ -165,26 +158,6 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
                 .toList();
         String state = labels.counts().skippedVideos() > 0 ? labels.state() : predicted.state();
         return new SelfTrainResult(state, labels, dataset, training, predicted, comparison, Optional.empty(), warnings);
-    }
-
-    /** Its settings were checked when the job began. So a worker that does not know one of them is older, and another one is asked. */
-    private AssembleResult assemble(Stages stages) {
-        Duration pause = Duration.ofSeconds(1);
-        while (true) {
-            try {
-                return child(stages, SelfTrainStage.ASSEMBLE, AssembleResult.class, stages.assembly());
-            } catch (ChildWorkflowFailure e) {
-                FailureCause cause = FailureCause.of(e);
-                if (!NewerWorker.lacksASetting(cause)
-                        || pause.compareTo(LONGEST_PAUSE) > 0
-                        || Workflow.getVersion("assembles again", Workflow.DEFAULT_VERSION, 1) != 1) {
-                    throw e;
-                }
-                LOG.warn("the assembly {}: {}", NewerWorker.WAITS, cause.message());
-                Timers.sleep(pause, "Wait for a newer worker");
-                pause = pause.plus(pause.dividedBy(4));
-            }
-        }
     }
 
     private SelfTrainResult finish(Stages stages, SelfTrainResult last) {

@@ -47,13 +47,13 @@ public record RoundState(
     }
 
     /** This state after a loss that was not finite: half the rate. */
-    RoundState setBack() {
+    public RoundState setBack() {
         return new RoundState(
                 round, startedMillis, step, checkpoint, rateScale / 2, setbacks + 1, last, best, stale, report);
     }
 
     /** This state with the model of the present step. One without metrics takes the place of all before it. */
-    RoundState judged(ArtifactRef files, Optional<Validation> validation) {
+    public RoundState judged(ArtifactRef files, Optional<Validation> validation) {
         TrainedModel model = new TrainedModel(step, files, validation.filter(Validation::hasMetrics));
         boolean better = model.validation().isEmpty() || model.betterThan(best);
         int since = better ? 0 : stale + 1;

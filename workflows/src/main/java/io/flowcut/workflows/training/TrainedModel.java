@@ -3,7 +3,7 @@ package io.flowcut.workflows.training;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.RoundsConfig;
-import io.temporal.workflow.Workflow;
+import io.flowcut.workflows.upgrade.VersionMarkers;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
@@ -30,15 +30,15 @@ public record TrainedModel(long step, ArtifactRef files, Optional<Validation> va
     }
 
     /** Whether this model is known to be better than another. */
-    boolean betterThan(Optional<TrainedModel> other) {
+    public boolean betterThan(Optional<TrainedModel> other) {
         if (other.isEmpty()) {
             return true;
         }
         boolean better = exceeds(other.get(), Validation::measure);
-        boolean released = exceeds(other.get(), Validation::releasedMeasure);
-        // Only where the two differ, so that most histories need no marker.
-        boolean ranksByAp = better == released || Workflow.getVersion("ranks by AP", Workflow.DEFAULT_VERSION, 1) == 1;
-        return ranksByAp ? better : released;
+        if (better != exceeds(other.get(), metrics -> metrics.score().orElse(metrics.ap50()))) {
+            VersionMarkers.record("ranks by AP");
+        }
+        return better;
     }
 
     private boolean exceeds(TrainedModel other, Function<Validation, Double> measure) {

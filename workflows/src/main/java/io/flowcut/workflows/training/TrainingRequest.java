@@ -57,12 +57,12 @@ public record TrainingRequest(
     }
 
     /** The same request without what earlier runs have done; the store has its checkpoints. */
-    TrainingRequest fromTheStart() {
+    public TrainingRequest fromTheStart() {
         return new TrainingRequest(
                 name, dataset, output, config, registerAs, searchAttributes, Optional.empty(), contest);
     }
 
-    TrainingRequest resumingFrom(TrainingState state) {
+    public TrainingRequest resumingFrom(TrainingState state) {
         return new TrainingRequest(
                 name, dataset, output, config, registerAs, searchAttributes, Optional.of(state), contest);
     }

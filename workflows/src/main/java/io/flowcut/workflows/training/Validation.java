@@ -94,9 +94,4 @@ public record Validation(
     double measure() {
         return score.orElse(ap);
     }
-
-    /** The measure by which models were compared in the histories of 0.6.0 and earlier. */
-    double releasedMeasure() {
-        return score.orElse(ap50);
-    }
 }

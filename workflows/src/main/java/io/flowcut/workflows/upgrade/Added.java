@@ -8,9 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a field that an earlier release does not know. While it has its default, it is left out of JSON and of workflow ids, so
- * older workers can do the job and it keeps its id. The default is null, empty, 0, false or the {@code DEFAULT} of a record, and
- * never changes. The constructor receives null for an object that was left out.
+ * Marks a field that is left out of JSON, job ids and step keys while it has its default, so that adding it changes none of them. The default is null,
+ * empty, 0, false or the {@code DEFAULT} of a record, and never changes. The constructor receives null for an object that was left out.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD, ElementType.METHOD})

@@ -5,13 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A record that says what to compute. A worker that ignored an unknown field of it would compute something else than was asked for,
- * so it refuses the record, even where its data converter ignores unknown fields. The job then waits for a {@link NewerWorker}.
+ * so it refuses the record, even where its data converter ignores unknown fields. The job then waits for a newer worker.
  */
 public interface Strict {
     @JsonAnySetter
     default void refuse(String field, @Nullable Object value) {
-        // Jackson's own words, in which earlier releases refuse.
         throw new IllegalArgumentException(
-                "Unrecognized field \"" + field + "\" of " + getClass().getSimpleName());
+                "unknown field \"" + field + "\" of " + getClass().getSimpleName());
     }
 }

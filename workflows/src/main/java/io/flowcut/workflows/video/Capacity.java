@@ -64,7 +64,7 @@ public final class Capacity {
         return countedBy(() -> activities / OFFERED_PER_SLOT);
     }
 
-    /** Empty where the user has chosen a parallelism, where the worker has neither interceptor, and in a run that an earlier release began. */
+    /** Empty where the user has chosen a parallelism, and where the worker has neither interceptor. */
     public static Optional<Capacity> of(PipelineConfig config) {
         boolean follows = config.dataset().parallelism() == DatasetConfig.DEFAULT.parallelism()
                 && config.chunk().parallelism() == ChunkConfig.DEFAULT.parallelism()

@@ -13,14 +13,10 @@ public interface ChunkActivities {
 
     /**
      * @param queue task queue of the workers that have the flow
-     * @param tokens empty from workers of earlier releases
+     * @param tokens the statistics of colours, objectness and instance embeddings
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record FlowDone(StepStats stats, String queue, Optional<StepStats> tokens) {
-        public FlowDone {
-            tokens = tokens == null ? Optional.empty() : tokens;
-        }
-    }
+    record FlowDone(StepStats stats, String queue, Optional<StepStats> tokens) {}
 
     /** Flow from each frame to those a stride later and earlier. */
     FlowDone estimateFlow(ChunkRequest chunk);

@@ -162,10 +162,7 @@ final class HostSteps {
                 } else {
                     inARow++;
                 }
-                if (inARow == MOST_STARTS
-                        || !again.test(e)
-                        || (start - excused == MOST_STARTS && isBefore("losses in a row"))
-                        || (start == MOST_STARTS && isBefore("losses with progress"))) {
+                if (inARow == MOST_STARTS || !again.test(e)) {
                     throw e;
                 }
             }
@@ -179,11 +176,6 @@ final class HostSteps {
 
     private static boolean hasStored(ActivityFailure loss) {
         return lastHeartbeat(loss, Reached.class).filter(Reached::stored).isPresent();
-    }
-
-    /** Whether the history is of an earlier release, which counted more losses. */
-    private static boolean isBefore(String change) {
-        return Workflow.getVersion(change, Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION;
     }
 
     private void runOnHost(List<Stage> stages) {

@@ -34,24 +34,12 @@ public interface VideoActivities {
      *
      * @param chunks ascending
      * @param steps the steps of a chunk with their models, without frames
-     * @param stages always empty
-     * @param better only for {@link ReleasedVideoLabelling}
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record ChunksMissing(
-            List<Integer> chunks,
-            List<StepStats> steps,
-            @Added List<DeclaredStage> stages,
-            @Added Optional<PipelineConfig> better) {
+    record ChunksMissing(List<Integer> chunks, List<StepStats> steps) {
         public ChunksMissing {
             chunks = List.copyOf(chunks);
             steps = List.copyOf(steps);
-            better = better == null ? Optional.empty() : better;
-            stages = stages == null ? List.of() : List.copyOf(stages);
-        }
-
-        public ChunksMissing(List<Integer> chunks, List<StepStats> steps) {
-            this(chunks, steps, List.of(), Optional.empty());
         }
     }
 
@@ -74,7 +62,6 @@ public interface VideoActivities {
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Naming> naming,
             @Added Optional<VideoInfo> described) {
         public MatchingResult {
-            // In histories of earlier programs it is missing.
             naming = naming == null ? Optional.empty() : naming;
             described = described == null ? Optional.empty() : described;
         }
@@ -129,7 +116,6 @@ public interface VideoActivities {
      * What was found in a whole video.
      *
      * @param shots the first frame of each shot, ascending
-     * @param promptsToFollow only for {@link ReleasedVideoLabelling}
      * @param stages the further stages of the whole video whose results are not stored; they may need a GPU, and this step does not
      * @param proposers those that have work in these shots
      */
@@ -137,18 +123,12 @@ public interface VideoActivities {
     record ObjectsFound(
             List<Integer> shots,
             StepStats stats,
-            @Added boolean promptsToFollow,
             @Added List<DeclaredStage> stages,
             @Added List<VideoPlan.Proposer> proposers) {
         public ObjectsFound {
             shots = List.copyOf(shots);
             stages = stages == null ? List.of() : List.copyOf(stages);
             proposers = proposers == null ? List.of() : List.copyOf(proposers);
-        }
-
-        public ObjectsFound(
-                List<Integer> shots, StepStats stats, List<DeclaredStage> stages, List<VideoPlan.Proposer> proposers) {
-            this(shots, stats, /* promptsToFollow= */ false, stages, proposers);
         }
     }
 

@@ -36,7 +36,6 @@ public record VideoCheckpoint(
 
     /** The state of a video that was just probed. */
     public static VideoCheckpoint start(VideoInfo info, long startedMillis) {
-        // Workers of earlier releases do not tell the time.
         List<StepStats> stats =
                 info.probeSeconds() > 0 ? List.of(StepStats.timed("probe", info.probeSeconds())) : List.of();
         return new VideoCheckpoint(

@@ -22,14 +22,10 @@ import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Probes a video, asks for its plan, and runs that. {@link ReleasedVideoLabelling} overrides what earlier releases did in another way. */
-class VideoLabelling {
-    /** The first {@link io.flowcut.workflows.upgrade.PlanVersion} whose histories may have a divided probe. */
-    private static final int DIVIDES_PROBE = 165;
-
-    final VideoWorkflowImpl workflow;
-    final VideoRequest request;
-
+/** Probes a video, asks for its plan, and runs that. */
+final class VideoLabelling {
+    private final VideoWorkflowImpl workflow;
+    private final VideoRequest request;
     private final Optional<Capacity> capacity;
     private final Optional<IntSupplier> share;
     private Optional<VideoPlan> shown = Optional.empty();
@@ -46,7 +42,7 @@ class VideoLabelling {
         share = capacity.map(workers -> () -> workers.chunks(request.videosLeft()));
     }
 
-    final VideoResult label() {
+    VideoResult label() {
         VideoCheckpoint state = request.resumeFrom().orElseGet(() -> probe(request.ofVideo()));
         workflow.resumeClock(state.startedMillis());
         frames = state.info().view().frames();
@@ -71,15 +67,14 @@ class VideoLabelling {
         FootageConfig footage = config.method().footage(given.settings());
         VideoSource video = footage.equals(given.settings()) ? given : given.with(footage);
         ActivityStubs<VideoActivities> cpu = HostSteps.onCpu(config);
-        boolean divided = video.planVersion() >= DIVIDES_PROBE
-                && capacity.filter(workers -> workers.exceeds(request.videosLeft()))
-                        .isPresent();
+        boolean divided = capacity.filter(workers -> workers.exceeds(request.videosLeft()))
+                .isPresent();
         double seconds = divided ? new ProbePass(workflow, cpu, video).run(share.orElseThrow()) : 0;
         VideoInfo info = cpu.to("Decode and check the video").probe(video);
         return VideoCheckpoint.start(info.probedIn(seconds + info.probeSeconds()), workflow.startedMillis());
     }
 
-    VideoCheckpoint plan(VideoCheckpoint probed) {
+    private VideoCheckpoint plan(VideoCheckpoint probed) {
         PipelineConfig asked = request.ofVideo();
         workflow.awaitRunning();
         Planned planned = HostSteps.onCpu(asked).to("Plan the work").planVideo(ChunkRequest.all(probed.info(), asked));
@@ -113,7 +108,7 @@ class VideoLabelling {
     }
 
     /** Runs the stages of the whole video whose results are not stored, and returns the plan for its shots. */
-    VideoPlan runOpenStages(VideoPlan before, ObjectsFound found, HostSteps whole) {
+    private static VideoPlan runOpenStages(VideoPlan before, ObjectsFound found, HostSteps whole) {
         VideoPlan plan = before.with(found.proposers());
         plan.stages(Scope.VIDEO).stream()
                 .map(DeclaredStage::of)
@@ -147,20 +142,19 @@ class VideoLabelling {
         workflow.stage("masks");
         PipelineConfig config = state.config();
         String queue = masks.get().queue();
-        if (runsSam(queue)) {
+        if (queue.equals(TaskQueues.GPU)) {
+            // These masks may need SAM, and so begin again when their host is lost.
             ChunkPass.Work bySam = (window, done) -> new HostSteps(window, workflow, done).segment(queue);
-            return pass(state, Scope.WINDOW, config.method()::windows, bySam);
+            IntFunction<ChunkConfig> windows = state.plan().stage(Step.TRACKS).isPresent()
+                    ? length -> config.outline().stretches(config.chunk(), length)
+                    : length -> config.chunk();
+            return pass(state, Scope.WINDOW, windows, bySam);
         }
         ActivityStubs<VideoActivities> refining = HostSteps.stubs(VideoActivities.class, queue, config);
         return pass(state, Scope.WINDOW, length -> config.chunk(), (chunk, done) -> {
             workflow.awaitRunning();
             done.accept(refining.to(HostSteps.summary("Refine masks", chunk)).refineMasks(chunk));
         });
-    }
-
-    /** Whether the masks that are made on this queue may need SAM, and so begin again when their host is lost. */
-    boolean runsSam(String queue) {
-        return queue.equals(TaskQueues.GPU);
     }
 
     private VideoResult match(VideoCheckpoint state) {
@@ -198,7 +192,7 @@ class VideoLabelling {
 
     /** Takes all chunks through the stages of a scope, or continues as new when the history is full. */
     private VideoCheckpoint pass(VideoCheckpoint from, Scope scope, IntFunction<ChunkConfig> cut, ChunkPass.Work work) {
-        VideoInfo view = view(from.info().searchedBy(from.config()));
+        VideoInfo view = from.info().searchedBy(from.config()).view();
         ChunkPass pass = new ChunkPass(
                 workflow, from, view, cut.apply(view.frames()), scope, search -> lookUp(search, from), share);
         latest = pass;
@@ -218,13 +212,7 @@ class VideoLabelling {
         return state;
     }
 
-    /** The frames that the chunks are of. */
-    VideoInfo view(VideoInfo video) {
-        return video.view();
-    }
-
-    /** @param from the state at the start of the pass */
-    ChunksMissing lookUp(ChunkSearch search, VideoCheckpoint from) {
+    private ChunksMissing lookUp(ChunkSearch search, VideoCheckpoint from) {
         workflow.awaitRunning();
         return HostSteps.onCpu(from.config())
                 .to("Look up which of the chunks " + search.first() + " to " + (search.end() - 1) + " are stored")
@@ -236,7 +224,7 @@ class VideoLabelling {
         return shown;
     }
 
-    final Progress progress() {
+    Progress progress() {
         return latest == null ? workflow.progress(0, 0, (double) searched, searched, frames) : latest.progress();
     }
 }

@@ -31,7 +31,6 @@ public record VideoRequest(
         @Added int videosLeft) {
 
     public VideoRequest {
-        // Earlier releases wrote none.
         job = job == null ? Optional.empty() : job;
     }
 

@@ -22,7 +22,7 @@ public interface VideoWorkflow {
     @QueryMethod
     Progress progress();
 
-    /** Empty until it is made, and for a video that a release without plans has begun. */
+    /** Empty until it is made. */
     @QueryMethod
     Optional<VideoPlan> plan();
 

@@ -39,9 +39,7 @@ public final class VideoWorkflowImpl extends StagedWorkflow implements VideoWork
         listener = listener.or(request::reportTo);
         title = "Labelling the video " + Markdown.code(request.video().videoId()) + " from "
                 + Markdown.longCode(request.video().uri());
-        VideoLabelling labelling = request.video().planVersion() == 0
-                ? new ReleasedVideoLabelling(this, request)
-                : new VideoLabelling(this, request);
+        VideoLabelling labelling = new VideoLabelling(this, request);
         run = Optional.of(labelling);
         List<VideoResult> results = new ArrayList<>();
         work = Optional.of(Workflow.newCancellationScope(() -> {
@@ -84,7 +82,7 @@ public final class VideoWorkflowImpl extends StagedWorkflow implements VideoWork
 
     private static boolean tell(String workflowId, VideoEnd end) {
         try {
-            Workflow.newUntypedExternalWorkflowStub(workflowId).signal(VideoWorkflow.ENDED_SIGNAL, end.asSignal());
+            Workflow.newUntypedExternalWorkflowStub(workflowId).signal(VideoWorkflow.ENDED_SIGNAL, end);
             return true;
         } catch (SignalExternalWorkflowException | ApplicationFailure e) {
             LOG.debug("{} is not there to be told how {} did", workflowId, end.videoId(), e);

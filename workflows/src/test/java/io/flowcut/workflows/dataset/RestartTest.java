@@ -116,7 +116,7 @@ class RestartTest {
             if (call.step().equals("flow")) {
                 LabellingJob job = workers.client().newWorkflowStub(LabellingJob.class, "labels");
                 job.videoEnded(monday.of(Optional.of("an earlier job")), null);
-                // As a video reports that an earlier release started.
+                // As a video reports that no job started.
                 job.videoEnded(monday, null);
             }
         });

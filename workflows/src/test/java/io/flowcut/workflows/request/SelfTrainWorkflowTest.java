@@ -49,7 +49,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -65,9 +64,6 @@ class SelfTrainWorkflowTest {
     @RegisterExtension
     static final TestWorkflowExtension TEMPORAL =
             TestWorkflowExtension.newBuilder().setDoNotStart(true).build();
-
-    /** So many assemblies fail as they do on a worker of an earlier release. */
-    private static final AtomicInteger OLDER_WORKERS = new AtomicInteger();
 
     private final FakeStages stages = new FakeStages();
 
@@ -148,10 +144,6 @@ class SelfTrainWorkflowTest {
     public static final class FakeAssembly implements RequestWorkflows.AssembleDataset {
         @Override
         public AssembleResult assembleDataset(Object request) {
-            if (OLDER_WORKERS.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
-                throw ErrorType.toFailure(FlowCutException.config(
-                        "settings: unknown key assembly.confirm; did you mean assembly.format?"));
-            }
             AssemblyResult.Split split = new AssemblyResult.Split(1, 1, 1, 1);
             return new AssembleResult(
                     "done",
@@ -305,17 +297,6 @@ class SelfTrainWorkflowTest {
                         .filter("loop/mirrored"::equals))
                 .hasSize(2);
         assertThat(result.comparison().verdict().orElseThrow().unlike()).isEmpty();
-    }
-
-    @Test
-    void anAssemblyThatAnOlderWorkerRefusesIsOfferedAgain(TestWorkflowEnvironment environment) {
-        OLDER_WORKERS.set(2);
-
-        assertThat(WorkflowStub.fromTyped(start(environment, "quick"))
-                        .getResult(SelfTrainResult.class)
-                        .state())
-                .isEqualTo("done");
-        assertThat(OLDER_WORKERS).hasValue(0);
     }
 
     @Test

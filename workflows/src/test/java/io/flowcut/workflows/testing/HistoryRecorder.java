@@ -284,7 +284,7 @@ class HistoryRecorder {
             if (call.step().equals("flow")
                     && call.first() % 32 == 0
                     && steps.calls("flow").size() < 30) {
-                throw WrongWorker.failure("EstimateFlow", "waits for a worker with the model");
+                throw WrongWorker.failure("waits for a worker with the model");
             }
         });
         try (TestWorkflowEnvironment environment = LabellingWorkers.environment()) {

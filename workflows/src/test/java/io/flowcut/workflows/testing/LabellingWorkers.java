@@ -15,7 +15,7 @@ import io.flowcut.workflows.request.LabelVideosImpl;
 import io.flowcut.workflows.request.SelfTrainImpl;
 import io.flowcut.workflows.request.TrainModelImpl;
 import io.flowcut.workflows.tracking.TrackJobImpl;
-import io.flowcut.workflows.upgrade.NewerWorker;
+import io.flowcut.workflows.upgrade.RefusedSteps;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.flowcut.workflows.video.VideoWorkflowImpl;
 import io.temporal.api.history.v1.HistoryEvent;
@@ -119,10 +119,10 @@ public final class LabellingWorkers {
                 .build();
     }
 
-    /** A test server whose workflows wait for newer workers, as those of the program do. */
+    /** A test server whose workflows offer refused steps again, as those of the program do. */
     public static TestWorkflowEnvironment environment(WorkerInterceptor... more) {
         WorkerInterceptor[] all =
-                Stream.concat(Stream.of(new NewerWorker()), Stream.of(more)).toArray(WorkerInterceptor[]::new);
+                Stream.concat(Stream.of(new RefusedSteps()), Stream.of(more)).toArray(WorkerInterceptor[]::new);
         return TestWorkflowEnvironment.newInstance(TestEnvironmentOptions.newBuilder()
                 .setWorkerFactoryOptions(WorkerFactoryOptions.newBuilder()
                         .setWorkerInterceptors(all)

@@ -6,8 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.step.Work;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.Memos;
-import io.flowcut.workflows.error.FailureCause;
-import io.flowcut.workflows.upgrade.NewerWorker;
+import io.flowcut.workflows.upgrade.RefusedSteps;
 import io.temporal.api.common.v1.Payloads;
 import io.temporal.api.common.v1.WorkflowExecution;
 import io.temporal.api.failure.v1.Failure;
@@ -30,16 +29,14 @@ record PendingTasks(WorkflowClient client, WorkflowExecutionDescription workflow
         DescribeWorkflowExecutionResponse described = workflow.getRawDescription();
         try {
             if (described.getPendingWorkflowTask().getAttempt() > 1) {
-                Optional<Throwable> thrown =
-                        lastTaskFailure(workflow.getExecution()).map(converter::failureToException);
-                Optional<String> cause = thrown.map(FailureCause::of).map(FailureCause::message);
-                return thrown.flatMap(NewerWorker::neededAfter)
-                        .or(() -> cause.map(why -> NewerWorker.WAITS + ": " + why));
+                return lastTaskFailure(workflow.getExecution())
+                        .map(converter::failureToException)
+                        .map(RefusedSteps::waitsForNewerWorker);
             }
             for (PendingActivityInfo activity : described.getPendingActivitiesList()) {
                 if (activity.hasLastFailure() && activity.getState() != PENDING_ACTIVITY_STATE_STARTED) {
                     Optional<String> why =
-                            NewerWorker.neededAfter(converter.failureToException(activity.getLastFailure()));
+                            RefusedSteps.waitsAfter(converter.failureToException(activity.getLastFailure()));
                     if (why.isPresent()) {
                         return why;
                     }

@@ -51,20 +51,23 @@ final class RecordedVideos {
                     .flatMap(this::values)
                     .flatMap(value -> value.findParents("manifest").stream())
                     .findFirst()
-                    .map(found -> converter.fromPayload(
-                            converter.toPayload(found).orElseThrow(), DatasetRequest.class, DatasetRequest.class))
+                    .map(found -> read(found, DatasetRequest.class))
                     .orElse(null);
         }
         var signal = event.getWorkflowExecutionSignaledEventAttributes();
         if (signal.getSignalName().equals(VideoWorkflow.ENDED_SIGNAL)) {
             values(signal.getInput())
-                    .map(VideoEnd::fromJson)
+                    .map(json -> read(json, VideoEnd.class))
                     // A job that ends cancels its videos, which have neither finished nor failed.
                     .filter(end -> end.failure()
                             .filter(cause -> cause.type().equals("Cancelled"))
                             .isEmpty())
                     .forEach(end -> ends.put(end.videoId(), end));
         }
+    }
+
+    private <T> T read(JsonNode json, Class<T> type) {
+        return converter.fromPayload(converter.toPayload(json).orElseThrow(), type, type);
     }
 
     private Stream<JsonNode> values(Payloads payloads) {

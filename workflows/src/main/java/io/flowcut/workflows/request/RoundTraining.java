@@ -1,4 +1,4 @@
-package io.flowcut.workflows.training;
+package io.flowcut.workflows.request;
 
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.HistoryBudget;
@@ -7,9 +7,14 @@ import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.training.RoundResult;
+import io.flowcut.workflows.training.RoundState;
+import io.flowcut.workflows.training.TrainedModel;
 import io.flowcut.workflows.training.TrainingActivities.LegRequest;
 import io.flowcut.workflows.training.TrainingActivities.LegResult;
 import io.flowcut.workflows.training.TrainingActivities.ValidationRequest;
+import io.flowcut.workflows.training.TrainingData;
+import io.flowcut.workflows.training.Validation;
 import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.CanceledFailure;
 import io.temporal.workflow.Async;
@@ -126,7 +131,7 @@ final class RoundTraining {
         String summary = "Train round " + state.round() + " from step " + state.step() + " towards " + request.until();
         List<Promise<LegResult>> started = new ArrayList<>();
         CancellationScope scope = Workflow.newCancellationScope(
-                () -> started.add(Async.function(Training.TRAINER.to(summary)::trainLeg, request)));
+                () -> started.add(Async.function(TrainModelImpl.TRAINER.to(summary)::trainLeg, request)));
         leg = Optional.of(scope);
         try {
             scope.run();
@@ -158,7 +163,7 @@ final class RoundTraining {
         Optional<Validation> metrics = Optional.empty();
         if (data.validationSegments() > 0) {
             workflow.enter("validate");
-            metrics = Optional.of(Training.TRAINER
+            metrics = Optional.of(TrainModelImpl.TRAINER
                     .to("Validate the model of step " + state.step())
                     .validateModel(new ValidationRequest(data, config, model, state.step())));
         }

@@ -1,14 +1,19 @@
-package io.flowcut.workflows.dataset;
+package io.flowcut.workflows.request;
 
 import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Timers;
+import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.dataset.DatasetCheckpoint.CarriedVideo;
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.dataset.RunningVideo;
+import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
+import io.flowcut.workflows.upgrade.VersionMarkers;
 import io.flowcut.workflows.video.Capacity;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoEnd;
@@ -65,11 +70,7 @@ final class VideoWindow {
     private static final Logger LOG = Workflow.getLogger(VideoWindow.class);
 
     private final DatasetRequest request;
-    private final Labelling workflow;
-
-    /** Whether this run was begun by a release that adopted any video under the id that it needed. */
-    private final boolean adopts =
-            Workflow.getVersion("no adoption", Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION;
+    private final LabelVideosImpl workflow;
 
     private final Optional<Capacity> capacity;
     private final Map<Integer, VideoOutcome> outcomes = new TreeMap<>();
@@ -82,9 +83,10 @@ final class VideoWindow {
     private boolean full;
     private boolean closed;
 
-    VideoWindow(DatasetRequest request, Labelling workflow) {
+    VideoWindow(DatasetRequest request, LabelVideosImpl workflow) {
         this.request = request;
         this.workflow = workflow;
+        VersionMarkers.record("no adoption");
         capacity = Capacity.of(request.config());
         most = Math.min(request.config().dataset().parallelism(), MOST_IN_WORK);
     }
@@ -188,7 +190,7 @@ final class VideoWindow {
     private void label(ChildVideo video) {
         for (int attempt = 1; ; attempt++) {
             if (!video.started) {
-                video.start(request, adopts, capacity.isPresent() ? workflow.left() : 0);
+                video.start(request, capacity.isPresent() ? workflow.left() : 0);
             }
             VideoEnd end = video.awaitEnd();
             if (end.result().isPresent()) {
@@ -232,12 +234,11 @@ final class VideoWindow {
     private VideoOutcome export(ChildVideo video, VideoResult result) {
         exports++;
         try {
-            StepStats written = Labelling.onCpu(DatasetActivities.class, request)
+            StepStats written = LabelVideosImpl.onCpu(DatasetActivities.class, request)
                     .to((request.config().dataset().packed() ? "Verify the tracks of " : "Write the masks of ")
                             + Markdown.code(result.videoId()))
                     .exportMasks(new ExportRequest(result, request.config(), request.output()));
-            VideoResult exported = written == null ? result : result.after(written);
-            return new VideoOutcome(video.entry.position(), Optional.of(exported), Optional.empty());
+            return new VideoOutcome(video.entry.position(), Optional.of(result.after(written)), Optional.empty());
         } catch (ActivityFailure e) {
             CancellationScope.throwCanceled();
             return failed(video, FailureCause.of(e));

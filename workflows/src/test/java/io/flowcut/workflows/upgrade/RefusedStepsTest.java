@@ -23,7 +23,6 @@ import io.flowcut.workflows.video.VideoRequest;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoWorkflow;
 import io.flowcut.workflows.video.VideoWorkflowImpl;
-import io.temporal.activity.ActivityInterface;
 import io.temporal.api.common.v1.WorkflowExecution;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowFailedException;
@@ -32,7 +31,6 @@ import io.temporal.client.WorkflowStub;
 import io.temporal.common.WorkflowExecutionHistory;
 import io.temporal.common.converter.DataConverterException;
 import io.temporal.common.converter.JacksonJsonPayloadConverter;
-import io.temporal.failure.ApplicationFailure;
 import io.temporal.failure.CanceledFailure;
 import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.worker.Worker;
@@ -45,11 +43,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
-class NewerWorkerTest {
+class RefusedStepsTest {
     private static final ObjectMapper JSON = JacksonJsonPayloadConverter.newDefaultObjectMapper();
     private static final VideoRequest VIDEO = ofVersion(PlanVersion.CURRENT);
 
@@ -108,7 +104,7 @@ class NewerWorkerTest {
         WorkflowClient.start(job::label, request(1, DatasetConfig.DEFAULT));
 
         environment.sleep(Duration.ofDays(1));
-        await(() -> "waits for a newer worker that knows \"detector\"".equals(waiting("job/v0")));
+        await(() -> String.valueOf(waiting("job/v0")).matches("waits for a newer worker: .*detector.*"));
         upgraded.set(true);
 
         assertThat(workers.result(job).failedVideos()).isZero();
@@ -125,7 +121,7 @@ class NewerWorkerTest {
                 PipelineConfig.DEFAULT, Map.of("chunk", Settings.with(ChunkConfig.DEFAULT, Map.of("parallelism", 64))));
         steps.frames("v", 64 * wide.chunk().frames()).behave(call -> {
             if (call.step().equals("flow") && !arrived.get()) {
-                throw WrongWorker.failure("EstimateFlow", "waits for a worker with the model");
+                throw WrongWorker.failure("waits for a worker with the model");
             }
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
@@ -144,22 +140,8 @@ class NewerWorkerTest {
     }
 
     @Test
-    void aStepWaitsThatFindsAnUnknownFieldInTheStore() {
-        steps.behave(call -> {
-            if (call.step().equals("matching") && steps.calls("matching").size() <= 25) {
-                throw ErrorType.toFailure(
-                        FlowCutException.storage("objects/ab", "not what FlowCut stored", unknownField()),
-                        call.attempt());
-            }
-        });
-        LabellingWorkers.start(environment, steps).video("video").labelVideo(VIDEO);
-
-        assertThat(steps.calls("matching")).hasSize(26);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, PlanVersion.CURRENT - 1})
-    void aVideoOfAnOlderVersionBeginsAgainAtItsFirstStepOnThisWorker(int version) throws Exception {
+    void aVideoOfAnOlderVersionBeginsAgainAtItsFirstStepOnThisWorker() throws Exception {
+        int version = PlanVersion.CURRENT - 1;
         steps.frames("v", 40).behave(call -> {
             // Until then, older workers have taken the steps.
             if (call.step().equals("crf") && steps.calls("probe").size() == 1) {
@@ -196,8 +178,7 @@ class NewerWorkerTest {
     void aStepThatANewerWorkerRefusesIsOfferedAgainToThoseOfItsOwnVersion() {
         steps.behave(call -> {
             if (call.step().equals("flow") && steps.calls("flow").size() <= 12) {
-                throw ApplicationFailure.newNonRetryableFailure(
-                        "Unrecognized field \"planVersion\"", ErrorType.LOST_ARTIFACT.typeName(), PlanVersion.CURRENT);
+                throw WrongWorker.outdated(PlanVersion.CURRENT);
             }
         });
 
@@ -213,21 +194,13 @@ class NewerWorkerTest {
         request.withObject("/video").put("planVersion", PlanVersion.CURRENT + 1);
 
         assertThatThrownBy(() -> JSON.treeToValue(request, VideoRequest.class))
-                .satisfies(refusal -> assertThat(NewerWorker.neededAfter(refusal))
-                        .contains("waits for a newer worker that knows \"planVersion " + (PlanVersion.CURRENT + 1)
-                                + "\""));
+                .hasStackTraceContaining("plan version " + (PlanVersion.CURRENT + 1));
     }
 
     @Test
     void aTypingErrorInARequestIsNoReasonToWait() {
         FlowCutException refused = new FlowCutException(ErrorType.CONFIG, "detector: unknown", unknownField());
-        assertThat(NewerWorker.neededAfter(ErrorType.toFailure(refused))).isEmpty();
-    }
-
-    /** The only activity of a worker that knows none of ours. */
-    @ActivityInterface
-    public interface Other {
-        void other();
+        assertThat(RefusedSteps.waitsAfter(ErrorType.toFailure(refused))).isEmpty();
     }
 
     @Test
@@ -235,7 +208,7 @@ class NewerWorkerTest {
         Worker worker =
                 environment.newWorker(TaskQueues.CPU, LabellingWorkers.patient().build());
         worker.registerWorkflowImplementationTypes(VideoWorkflowImpl.class);
-        worker.registerActivitiesImplementations((Other) () -> {});
+        worker.registerActivitiesImplementations(new UnknownSteps());
         environment.start();
         WorkflowStub video = environment
                 .getWorkflowClient()
@@ -248,7 +221,7 @@ class NewerWorkerTest {
         video.start(VIDEO);
 
         environment.sleep(Duration.ofMinutes(1));
-        await(() -> "waits for a newer worker that knows \"Probe\"".equals(waiting("video")));
+        await(() -> "waits for a newer worker: unknown step Probe".equals(waiting("video")));
         video.cancel();
 
         assertThatThrownBy(() -> video.getResult(Object.class))

@@ -1,10 +1,12 @@
-package io.flowcut.workflows.dataset;
+package io.flowcut.workflows.request;
 
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.Timers;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
+import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.dataset.RunningVideo;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.upgrade.PlanVersion;
@@ -51,9 +53,6 @@ final class ChildVideo {
     private final Map<String, VideoEnd> ends;
     private boolean paused;
 
-    /** What its report must say of the job; empty where any report is its own. */
-    private Optional<String> owner = Optional.empty();
-
     /** @param ends what videos have reported, by their ids */
     ChildVideo(PlacedVideo entry, Map<String, VideoEnd> ends) {
         this.entry = entry;
@@ -78,7 +77,7 @@ final class ChildVideo {
     }
 
     Optional<VideoEnd> end() {
-        return Optional.ofNullable(ends.get(names.videoId())).filter(end -> owner.isEmpty() || owner.equals(end.job()));
+        return Optional.ofNullable(ends.get(names.videoId()));
     }
 
     /** Waits for its report; cancels it when this is cancelled. */
@@ -92,18 +91,10 @@ final class ChildVideo {
         return end().orElseThrow();
     }
 
-    /**
-     * @param adopts whether it takes any workflow that runs under its id for its own, as an earlier release did
-     * @param videosLeft as in {@link VideoRequest}
-     */
-    void start(DatasetRequest request, boolean adopts, int videosLeft) {
+    /** @param videosLeft as in {@link VideoRequest} */
+    void start(DatasetRequest request, int videosLeft) {
         paused = false;
-        owner = adopts ? Optional.empty() : job();
         for (Duration pause = GIVING_WAY; !startChild(request, videosLeft); pause = pause.multipliedBy(2)) {
-            if (adopts) {
-                askToReport();
-                break;
-            }
             if (pause.compareTo(CANCELLATION) > 0) {
                 String why = "another workflow has the id " + names.workflowId() + " and does not end";
                 fail(new FailureCause(ErrorType.CONFIG.typeName(), why));
@@ -130,7 +121,7 @@ final class ChildVideo {
                 Optional.empty(),
                 0,
                 parent,
-                owner,
+                job(),
                 videosLeft);
         String source = entry.video().uri();
         ChildWorkflowOptions options = ChildWorkflowOptions.newBuilder()
@@ -181,7 +172,7 @@ final class ChildVideo {
     private void fail(FailureCause cause) {
         if (end().isEmpty()) {
             VideoEnd end = VideoEnd.failed(names.videoId(), cause, GpuUse.NONE);
-            ends.put(names.videoId(), end.of(owner));
+            ends.put(names.videoId(), end.of(job()));
         }
     }
 

@@ -3,7 +3,6 @@ package io.flowcut.workflows.upgrade;
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.Timers;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.temporal.common.converter.DataConverterException;
 import io.temporal.common.interceptors.ActivityInboundCallsInterceptor.ActivityOutput;
@@ -23,51 +22,35 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Makes an activity that a worker is too old for wait for a newer one. The workflow schedules it again, without limit and with all of
- * its attempts, so this works whichever release has refused it. A workflow that a worker cannot read waits by itself: Temporal
- * repeats its task. A step that reached the {@link WrongWorker} is offered again in the same way. Where the video is the older one, the workflow is told so ({@link PlanVersion}).
+ * Offers a step again that a worker has refused, without limit and with all of its attempts. The type of the failure tells a refusal: the step has
+ * reached the {@link WrongWorker}, or the worker is too old to read it. A workflow that a worker cannot read waits by itself, since Temporal repeats its
+ * task. If the video is older than the worker, its workflow is told to begin again ({@link PlanVersion}).
  */
-public final class NewerWorker extends WorkerInterceptorBase {
-    /** How the message of a job that waits begins. */
-    public static final String WAITS = "waits for a newer worker";
-
-    /** What Jackson, {@link Strict} and Temporal say of a field, a subtype or an activity that they do not know. */
-    private static final Pattern UNKNOWN =
-            Pattern.compile("(?:Unrecognized field|Could not resolve type id|Activity Type) [\"']([^\"']+)");
-
+public final class RefusedSteps extends WorkerInterceptorBase {
     private static final long SHORTEST_PAUSE_MILLIS = 1000;
 
     /** Pauses grow up to this, so that weeks of waiting fit into a history. */
     private static final long LONGEST_PAUSE_MILLIS = 30 * 60_000;
 
-    /** The message of a job that waits because of this failure; empty where a newer worker would fail as well. */
-    public static Optional<String> neededAfter(Throwable failure) {
+    /** The message of a job that waits because of this failure; empty if the failure is not a refusal. */
+    public static Optional<String> waitsAfter(Throwable failure) {
         FailureCause cause = FailureCause.of(failure);
         if (WrongWorker.is(cause)) {
             return Optional.of(cause.message());
         }
-        if (cause.type().equals(ErrorType.CONFIG.typeName())) {
-            // An unknown field of a user's request is a typing error.
-            return Optional.empty();
-        }
-        for (Throwable each = failure; each != null; each = each.getCause()) {
-            Matcher unknown = UNKNOWN.matcher(String.valueOf(each.getMessage()));
-            if (unknown.find()) {
-                return Optional.of(WAITS + " that knows \"" + unknown.group(1) + "\"");
-            }
-        }
         return cause.type().equals(DataConverterException.class.getName())
-                ? Optional.of(WAITS + ": " + cause.message())
+                ? Optional.of(waitsForNewerWorker(failure))
                 : Optional.empty();
     }
 
-    /** Whether a worker has refused a request for a setting that it does not know. Released workers say that only in these words. */
-    public static boolean lacksASetting(FailureCause refusal) {
-        return refusal.message().startsWith("settings: unknown key");
+    /** The message of a job that a worker cannot read. The innermost cause names the field. */
+    public static String waitsForNewerWorker(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause == null
+                ? "waits for a newer worker: " + FailureCause.of(failure).message()
+                : waitsForNewerWorker(cause);
     }
 
     @Override
@@ -121,14 +104,13 @@ public final class NewerWorker extends WorkerInterceptorBase {
                         why.isPresent();
                         why = refusal(attempt.getResult())) {
                     failIfOutdated(attempt);
-                    if (isBefore("newer worker")) {
-                        break;
-                    }
+                    VersionMarkers.record("newer worker");
                     ActivityInput<?> leader = again ? leaders.computeIfAbsent(type, any -> input) : input;
-                    again = leader.equals(input) || isBefore("one step waits for all");
+                    again = leader.equals(input);
                     if (again) {
                         pause(Workflow.currentTimeMillis() - since, why.get());
                     } else {
+                        VersionMarkers.record("one step waits for all");
                         Workflow.await(() -> !leader.equals(leaders.get(type)));
                         since = Workflow.currentTimeMillis();
                     }
@@ -138,10 +120,6 @@ public final class NewerWorker extends WorkerInterceptorBase {
             } finally {
                 leaders.remove(type, input);
             }
-        }
-
-        private static boolean isBefore(String change) {
-            return Workflow.getVersion(change, Workflow.DEFAULT_VERSION, 1) == Workflow.DEFAULT_VERSION;
         }
 
         private static void pause(long waitedMillis, String why) {
@@ -156,7 +134,8 @@ public final class NewerWorker extends WorkerInterceptorBase {
          * each refusal has a marker of its own.
          */
         private static void failIfOutdated(ActivityOutput<?> refused) {
-            int version = PlanVersion.refusedBy(refused.getResult().getFailure().getCause())
+            int version = WrongWorker.outdatedVersion(
+                            refused.getResult().getFailure().getCause())
                     .orElse(PlanVersion.CURRENT);
             if (version < PlanVersion.CURRENT
                     && Workflow.getVersion("outdated " + refused.getActivityId(), Workflow.DEFAULT_VERSION, 1) == 1) {
@@ -168,7 +147,7 @@ public final class NewerWorker extends WorkerInterceptorBase {
 
         /** Waits for the end of an activity. */
         private static Optional<String> refusal(Promise<?> attempt) {
-            return attempt.getFailure() instanceof ActivityFailure failure ? neededAfter(failure) : Optional.empty();
+            return attempt.getFailure() instanceof ActivityFailure failure ? waitsAfter(failure) : Optional.empty();
         }
     }
 }
