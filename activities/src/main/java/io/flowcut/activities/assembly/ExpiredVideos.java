@@ -57,7 +57,8 @@ final class ExpiredVideos {
         if (run.isPresent()) {
             MovedVideos places = StoredSummary.places(files, folder);
             run.get().videos().stream()
-                    .filter(video -> places.findsAnother(video.uri(), video.digest()))
+                    .filter(video -> places.findsAnother(
+                            video.uri(), video.digest(), video.footage().fingerprint()))
                     .map(video -> new Recorded(places.find(video.uri(), video.digest()), video.digest()))
                     .forEach(replaced::add);
         }

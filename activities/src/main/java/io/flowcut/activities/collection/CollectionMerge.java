@@ -1,5 +1,6 @@
 package io.flowcut.activities.collection;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterators;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -10,11 +11,16 @@ import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.video.FrameChecksums.Match;
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.input.VideoIds;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
@@ -22,12 +28,15 @@ import io.flowcut.workflows.video.VideoSource;
 import io.flowcut.workflows.video.Warning;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -42,6 +51,7 @@ public final class CollectionMerge {
     private final StepProgress progress;
     private final VideoOrigins origins;
     private final Outcomes.Writer merged;
+    private final ContinuedVideos continued;
 
     /** The published videos that the job has not met yet, by their ids. */
     private final Map<String, OutputSnapshot.Listed> unmet = new LinkedHashMap<>();
@@ -50,7 +60,6 @@ public final class CollectionMerge {
     private final Map<String, Kept> kept = new LinkedHashMap<>();
 
     private final List<FailedVideo> failures = new ArrayList<>();
-    private final List<String> overwritten = new ArrayList<>();
 
     /** The videos with the same content that were replaced although it is not recorded whether their request has changed. */
     private final List<String> unrecorded = new ArrayList<>();
@@ -63,7 +72,13 @@ public final class CollectionMerge {
     public record Merged(ArtifactRef outcomes, CollectionChanges changes, boolean keepsVideos) {}
 
     /** As much of a kept video as tells whether a new result is the same; there may be millions. */
-    private record Kept(int position, VideoSource source, String digest, String labels, VideoOrigin origin) {}
+    private record Kept(
+            int position,
+            VideoSource source,
+            String digest,
+            LabelledFrames frames,
+            String labels,
+            VideoOrigin origin) {}
 
     public CollectionMerge(
             ArtifactStore store, OutputSnapshot published, PipelineConfig config, StepProgress progress) {
@@ -72,6 +87,7 @@ public final class CollectionMerge {
         this.config = config;
         this.progress = progress;
         origins = new VideoOrigins(config);
+        continued = new ContinuedVideos(published, store);
         merged = new Outcomes(store).writer(Optional.empty());
     }
 
@@ -87,9 +103,14 @@ public final class CollectionMerge {
         return new Merged(merged.flush(), changes(), !kept.isEmpty());
     }
 
+    /** The videos of the job that {@link #process} has found to be remuxed or grown. */
+    public ContinuedVideos continued() {
+        return continued;
+    }
+
     private void replace(ArtifactRef ofTheJob) {
         Map<String, VideoOutcome> skipped = new LinkedHashMap<>();
-        forEach(ofTheJob, outcome -> {
+        forEach(ofTheJob, video -> video, outcome -> {
             merged.put(outcome);
             end = outcome.position() + 1;
             outcome.failure()
@@ -99,7 +120,11 @@ public final class CollectionMerge {
                 added++;
                 // Another video may have taken the id of an earlier one, such as the next day's of the same camera.
                 unmet.computeIfPresent(
-                        video.videoId(), (id, earlier) -> isAnother(earlier, video.info()) ? earlier : null);
+                        video.videoId(),
+                        (id, earlier) -> isAnother(earlier.videoId(), earlier.digest(), video.info())
+                                        && !isOtherReading(earlier, video.info())
+                                ? earlier
+                                : null);
             });
         });
         // A job that has labelled nothing fails, and leaves the output as it is.
@@ -115,16 +140,22 @@ public final class CollectionMerge {
         }
     }
 
-    private static boolean isAnother(OutputSnapshot.Listed earlier, VideoInfo now) {
-        return !earlier.digest().equals(now.digest())
-                && !earlier.uri().equals(now.source().uri());
+    /** Whether a video lacks the frames of the published video that has an id and a digest. */
+    private boolean isAnother(String id, String digest, VideoInfo now) {
+        return !digest.equals(now.digest()) && continued.match(id, now) == Match.OTHER;
+    }
+
+    /** The digest of a stack or a folder also depends on which of its images are chosen. */
+    private boolean isOtherReading(OutputSnapshot.Listed earlier, VideoInfo now) {
+        return earlier.uri().equals(now.source().uri()) && !(VideoIndex.of(now, store) instanceof VideoIndex.File);
     }
 
     private void append(ArtifactRef ofTheJob) {
         published.requireKnown();
         published.keep(id -> true, video -> keep(end++, video), progress);
         Map<String, UnaryOperator<VideoResult>> confirmed = new HashMap<>();
-        forEach(ofTheJob, outcome -> {
+        Supplier<Set<String>> taken = Suppliers.memoize(() -> idsOf(ofTheJob))::get;
+        forEach(ofTheJob, video -> withOwnId(video, taken), outcome -> {
             outcome.failure().ifPresent(failures::add);
             outcome.result().ifPresent(video -> add(video, confirmed));
         });
@@ -138,6 +169,41 @@ public final class CollectionMerge {
         }
     }
 
+    private Set<String> idsOf(ArtifactRef outcomes) {
+        Set<String> ids = new HashSet<>();
+        new Outcomes(store).labelled(outcomes).forEach(video -> ids.add(video.videoId()));
+        return ids;
+    }
+
+    /**
+     * Numbers a video that has the id of a kept one without its frames. That happens when its file has changed since the job was opened.
+     *
+     * @param taken the ids of the job's videos
+     */
+    private VideoResult withOwnId(VideoResult video, Supplier<Set<String>> taken) {
+        VideoSource source = video.info().source();
+        String id = source.videoId();
+        if (mayHave(id, video.info())) {
+            return video;
+        }
+        for (int number = 2; !mayHave(id, video.info()) || !taken.get().add(id); number++) {
+            id = VideoIds.safe(source.videoId()) + "-" + number;
+        }
+        return video.with(video.info()
+                .from(new VideoSource(id, source.uri(), source.frameList(), source.choice(), source.prompts())));
+    }
+
+    private boolean mayHave(String id, VideoInfo video) {
+        Kept earlier = kept.get(id);
+        if (earlier == null || !isAnother(id, earlier.digest(), video)) {
+            return true;
+        }
+        // Another channel or slice is another setting of the same video.
+        FootageConfig before = earlier.source().settings();
+        FootageConfig now = video.source().settings();
+        return before.channel() != now.channel() || before.slice() != now.slice();
+    }
+
     /** @param confirmed gets each video that keeps its labels although others were found now, with a function that gives it the present place and state of its file */
     private void add(VideoResult video, Map<String, UnaryOperator<VideoResult>> confirmed) {
         Kept earlier = kept.get(video.videoId());
@@ -148,7 +214,10 @@ public final class CollectionMerge {
         }
         VideoOrigin now = video.origin().orElseThrow();
         VideoOrigin unchanged = now.with(earlier.origin().kept().orElseThrow());
-        boolean sameContent = earlier.digest().equals(video.info().digest());
+        boolean sameFile = earlier.digest().equals(video.info().digest());
+        boolean sameContent = sameFile
+                || (continued.match(video.videoId(), video.info()) == Match.SAME
+                        && earlier.frames().equals(video.info().labelled()));
         boolean comparable =
                 sameContent && !earlier.origin().kept().orElseThrow().restored();
         if (comparable
@@ -163,18 +232,24 @@ public final class CollectionMerge {
             // Another release, or another kind of CPU, is no reason to change labels that people may have seen.
             VideoOrigin origin = new VideoOrigin(
                     earlier.origin().labelledBy(), now.settings(), now.request(), now.file(), unchanged.kept());
-            String place = video.info().source().uri();
-            confirmed.put(video.videoId(), before -> before.at(place).with(origin));
+            VideoInfo file = video.info();
+            confirmed.put(
+                    video.videoId(),
+                    before -> (sameFile ? before.at(file.source().uri()) : inFile(before, file)).with(origin));
         } else {
             replaced++;
             kept.remove(video.videoId());
             merged.put(earlier.position(), video);
-            if (!sameContent) {
-                overwritten.add(video.videoId());
-            } else if (!comparable || earlier.origin().request().isEmpty()) {
+            if (sameContent && (!comparable || earlier.origin().request().isEmpty())) {
                 unrecorded.add(video.videoId());
             }
         }
+    }
+
+    /** The labels of a video for another file with the same frames. */
+    private static VideoResult inFile(VideoResult labels, VideoInfo file) {
+        return labels.with(file.withFixedCamera(labels.info().fixedCamera())
+                .withDoubts(labels.info().doubts()));
     }
 
     private void keep(int position, VideoResult video) {
@@ -185,6 +260,7 @@ public final class CollectionMerge {
                         position,
                         video.info().source(),
                         video.info().digest(),
+                        video.info().labelled(),
                         labels(video),
                         video.origin().orElseThrow()));
         merged.put(position, video);
@@ -199,8 +275,8 @@ public final class CollectionMerge {
                 .hex();
     }
 
-    /** Hands over the outcomes of the job, each video with its origin. */
-    private void forEach(ArtifactRef ofTheJob, Consumer<VideoOutcome> action) {
+    /** Hands over the outcomes of the job, each video with its final id and its origin. */
+    private void forEach(ArtifactRef ofTheJob, UnaryOperator<VideoResult> naming, Consumer<VideoOutcome> action) {
         Iterators.partition(new Outcomes(store).from(0, ofTheJob).iterator(), Parallel.REQUESTS)
                 .forEachRemaining(some -> {
                     store.prefetch(some.stream()
@@ -208,7 +284,9 @@ public final class CollectionMerge {
                             .map(video -> video.info().index())
                             .toList());
                     for (VideoOutcome outcome : some) {
-                        Optional<VideoResult> video = outcome.result().map(one -> origins.recorded(one, store));
+                        Optional<VideoResult> video =
+                                outcome.result().map(naming).map(one -> origins.recorded(one, store));
+                        video.ifPresent(one -> continued.add(one.info()));
                         action.accept(new VideoOutcome(outcome.position(), video, outcome.failure()));
                         progress.finished(0);
                     }
@@ -242,11 +320,10 @@ public final class CollectionMerge {
                     + " that the inputs lack, which --append would have kept";
             warnings.add(Warning.ofVideos(Warning.REMOVED, text, unmet.keySet()));
         }
-        if (!overwritten.isEmpty()) {
-            warnings.add(replacement(overwritten, "whose content has changed"));
-        }
         if (!unrecorded.isEmpty()) {
-            warnings.add(replacement(unrecorded, "whose earlier settings were others, or are not known"));
+            String text = "replaced the labels of " + Markdown.count(unrecorded.size(), "video")
+                    + " whose earlier settings were others, or are not known";
+            warnings.add(Warning.ofVideos(Warning.REPLACED, text, unrecorded));
         }
         List<String> skipped = failures.stream()
                 .map(FailedVideo::videoId)
@@ -269,11 +346,6 @@ public final class CollectionMerge {
                             "the new tracks were clustered by themselves, so a cluster's name means something else in the earlier videos"));
         }
         return warnings;
-    }
-
-    private static Warning replacement(List<String> videos, String cause) {
-        String text = "replaced the labels of " + Markdown.count(videos.size(), "video") + " " + cause;
-        return Warning.ofVideos(Warning.REPLACED, text, videos);
     }
 
     private boolean mixesClusters() {

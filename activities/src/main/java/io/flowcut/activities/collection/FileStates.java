@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.commons.lang3.StringUtils;
 
-/** The present sizes and times of change of files, as {@link VideoOrigin#file} records them. Each file is looked at once. Not thread-safe. */
+/** The present sizes and times of change of files, as {@link VideoOrigin#file} records them. Each file is looked at once. Thread-safe. */
 final class FileStates {
     /** From so many files on, listing their folder is quicker than asking for each. */
     private static final int LISTED = 8;
@@ -30,7 +30,7 @@ final class FileStates {
     }
 
     /** Looks at many files at once. */
-    void fetch(Collection<String> uris) {
+    synchronized void fetch(Collection<String> uris) {
         Map<Location, List<Location>> byFolder =
                 uris.stream().map(Location::of).filter(asked::add).collect(Collectors.groupingBy(Location::parent));
         List<Runnable> requests = new ArrayList<>();
@@ -48,19 +48,6 @@ final class FileStates {
     String of(String uri) {
         fetch(List.of(uri));
         return states.getOrDefault(Location.of(uri), "");
-    }
-
-    /** Whether another file in the same folder has a state. */
-    boolean isBeside(String uri, String state) {
-        Location place = Location.of(uri);
-        Location folder = place.parent();
-        if (listed.add(folder)) {
-            attempt(() -> files.list(folder, this::note));
-        }
-        return states.entrySet().stream()
-                .anyMatch(file -> file.getValue().equals(state)
-                        && !file.getKey().equals(place)
-                        && file.getKey().parent().equals(folder));
     }
 
     /** The part of a state that a copy keeps. */

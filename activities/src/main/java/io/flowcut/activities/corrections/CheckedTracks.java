@@ -28,6 +28,7 @@ import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.Warning;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -146,8 +147,12 @@ public final class CheckedTracks {
         files.list(folder, entry -> name(entry).ifPresent(name -> named.put(name, entry.location())));
         named.forEach((name, place) -> CorrectionFile.read(files, place).ifPresent(file -> {
             Video madeOn = file.video();
-            List<SourceVideo> own = madeOn == null ? byId.get(name) : byDigest.get(madeOn.digest());
-            if (own != null && !(file.tracks().isEmpty() && file.removed().isEmpty())) {
+            List<SourceVideo> own = madeOn == null
+                    ? byId.getOrDefault(name, List.of())
+                    : madeOn.digests().stream()
+                            .flatMap(digest -> byDigest.getOrDefault(digest, List.of()).stream())
+                            .toList();
+            if (!(file.tracks().isEmpty() && file.removed().isEmpty())) {
                 own.forEach(video -> consumer.accept(video, file.corrections()));
             }
         }));
@@ -165,8 +170,11 @@ public final class CheckedTracks {
 
     private void note(String name, Video video, Instant modified, List<CheckedTrack> tracks) {
         Set<String> used = tracks.stream().map(CheckedTrack::category).collect(Collectors.toSet());
-        stored.put(name, new Stored(video, modified, used));
-        byDigest.put(video.digest(), name);
+        Stored before = stored.put(name, new Stored(video, modified, used));
+        if (before != null) {
+            before.video().digests().forEach(digest -> byDigest.remove(digest, name));
+        }
+        video.digests().forEach(digest -> byDigest.put(digest, name));
     }
 
     private CorrectionFile read(String name) {
@@ -270,7 +278,9 @@ public final class CheckedTracks {
             edges.removeIf(edge -> edge <= 0 || edge >= video.frames());
             List<String> names = names(video);
             String name = own(video).orElse(names.get(stored.containsKey(names.get(0)) ? 1 : 0));
-            put(name, Video.of(video), Objects.requireNonNull(before.get(video)).ownOf(corrections, edges));
+            Corrections own = Objects.requireNonNull(before.get(video)).ownOf(corrections, edges);
+            Stored file = files(video).contains(name) ? stored.get(name) : null;
+            put(name, file == null ? Video.of(video) : file.video().editedOn(video, own), own);
         });
         before.forEach((video, shared) -> {
             for (String file : shared.otherFiles()) {
@@ -324,7 +334,7 @@ public final class CheckedTracks {
     public Set<String> videosOf(Set<String> names) {
         return stored.entrySet().stream()
                 .filter(file -> names.contains(file.getKey() + ENDING))
-                .map(file -> file.getValue().video().digest())
+                .flatMap(file -> file.getValue().video().digests().stream())
                 .collect(Collectors.toSet());
     }
 
@@ -362,7 +372,7 @@ public final class CheckedTracks {
             FileSystem files, String output, VideoResult video, MatchingConfig matching, ArtifactStore store) {
         VideoInfo info = video.info();
         return CorrectionFile.read(files, folder(output).resolve(info.source().videoId() + ENDING))
-                .filter(file -> file.video() != null && file.video().digest().equals(info.digest()))
+                .filter(file -> file.video() != null && file.video().digests().contains(info.digest()))
                 .map(file -> fitting(file.corrections(), video)
                         .apply(VideoTracks.read(store, video).tracks()))
                 .map(tracks -> VideoTracks.replace(store, video, tracks, matching, video.naming()))
@@ -471,7 +481,7 @@ public final class CheckedTracks {
         if (video.equals(Video.UNKNOWN)) {
             return Optional.of("nothing tells which video they were made on; import their CVAT file again");
         }
-        if (!appliedDigests.contains(video.digest())) {
+        if (Collections.disjoint(appliedDigests, video.digests())) {
             return Optional.of("no labelled video has the content that " + video.uri() + " had");
         }
         return partlyUnshown.contains(name)

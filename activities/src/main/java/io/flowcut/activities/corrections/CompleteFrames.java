@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,7 +67,8 @@ public final class CompleteFrames {
     /** The same for a caller that knows what was seen of the video. */
     public List<FrameRange> of(VideoInfo video, Coverage seen) {
         LabelledFrames labelled = video.labelled();
-        List<FrameRange> all = byFile.isEmpty() ? List.of() : byFile.getOrDefault(name(video, seen), List.of());
+        List<FrameRange> all =
+                byFile.isEmpty() ? List.of() : byFile.getOrDefault(name(video.digest(), seen), List.of());
         return FrameRanges.within(all, labelled.first(), labelled.end());
     }
 
@@ -85,15 +87,33 @@ public final class CompleteFrames {
         byFile.put(name, all);
     }
 
-    static String name(VideoInfo video, ArtifactStore store) {
-        return name(video, Coverage.of(video, store));
+    /** Gives a video the complete frames of its earlier version, if it is labelled in the same region and at the same rate. */
+    public void carryOver(Continuation video) {
+        Coverage before = video.before().coverage();
+        Coverage now = Coverage.of(video.now(), store);
+        List<FrameRange> marked = byFile.getOrDefault(name(video.before().digest(), before), List.of());
+        LabelledFrames labelled = now.frames();
+        boolean seenAlike = Objects.equals(before.ignored(), now.ignored())
+                && labelled.frames()
+                        .filter(frame -> frame >= before.frames().first()
+                                && frame < before.frames().end())
+                        .allMatch(before.frames()::contains);
+        if (seenAlike) {
+            put(
+                    video.now(),
+                    FrameRanges.with(of(video.now()), FrameRanges.within(marked, labelled.first(), labelled.end())));
+        }
     }
 
-    private static String name(VideoInfo video, Coverage seen) {
+    static String name(VideoInfo video, ArtifactStore store) {
+        return name(video.digest(), Coverage.of(video, store));
+    }
+
+    private static String name(String video, Coverage seen) {
         LabelledFrames frames = seen.frames();
         boolean every = frames.count() == frames.end() - frames.first();
         Sha256 digest = new Sha256()
-                .text(video.digest())
+                .text(video)
                 .text(every ? "" : Json.text(frames))
                 .text(seen.ignored() == null ? "" : seen.ignored().compressed());
         return digest.hex().substring(0, DIGITS) + ENDING;

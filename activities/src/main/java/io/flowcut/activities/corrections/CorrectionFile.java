@@ -3,6 +3,7 @@ package io.flowcut.activities.corrections;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -11,9 +12,13 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.video.VideoInfo;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +42,35 @@ record CorrectionFile(
      *
      * @param digest SHA-256 of its content; empty where that is not known
      * @param uri where it lay then, for people to read
+     * @param versions where its file was remuxed or has grown, the number of frames by each digest that the corrections apply to
      */
-    record Video(String digest, String uri) {
+    record Video(
+            String digest,
+            String uri,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Integer> versions) {
         static final Video UNKNOWN = new Video("", "");
+
+        Video {
+            versions = versions == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(versions));
+        }
+
+        Video(String digest, String uri) {
+            this(digest, uri, Map.of());
+        }
+
+        Set<String> digests() {
+            Set<String> all = new HashSet<>(versions.keySet());
+            all.add(digest);
+            return all;
+        }
+
+        /** The video after an edit of one of its versions. Corrections no longer apply to a version that lacks some of their frames. */
+        Video editedOn(VideoInfo info, Corrections corrections) {
+            return new Video(
+                    info.digest(),
+                    info.source().uri(),
+                    Maps.filterValues(versions, frames -> corrections.fit(frames, info.width(), info.height())));
+        }
 
         static Video of(VideoInfo info) {
             return new Video(info.digest(), info.source().uri());

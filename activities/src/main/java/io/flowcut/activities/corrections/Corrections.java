@@ -303,11 +303,15 @@ public record Corrections(
 
     /** Whether all masks lie within a video. */
     boolean fit(VideoInfo video) {
+        return fit(video.frames(), video.width(), video.height());
+    }
+
+    boolean fit(int frames, int width, int height) {
         return Stream.concat(tracks.stream().map(CheckedTrack::masks), removed.stream())
                 .flatMap(List::stream)
-                .allMatch(mask -> mask.frame() < video.frames()
-                        && mask.mask().width() == video.width()
-                        && mask.mask().height() == video.height());
+                .allMatch(mask -> mask.frame() < frames
+                        && mask.mask().width() == width
+                        && mask.mask().height() == height);
     }
 
     /** Whether these were made on some labels: a track that people left or removed is among them, mask for mask. */

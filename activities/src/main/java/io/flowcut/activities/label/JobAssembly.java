@@ -37,7 +37,8 @@ public record JobAssembly(
 
     DatasetResult process() {
         if (StagingFolder.isOne(request.output())) {
-            return stageOn(new OutputSnapshot(files, store, output())).result();
+            return stage(new OutputSnapshot(files, store, output()), /* inTurn= */ false)
+                    .result();
         }
         // A job of 0.5.0 or earlier writes straight to its output, so its labels are published now.
         Assembled written = write(
@@ -47,11 +48,14 @@ public record JobAssembly(
         return written.result();
     }
 
-    /** Stages the labels that follow a snapshot, in place of any that the job has staged before. */
+    /** Stages the labels that follow a snapshot, in place of any that the job has staged before. The caller has the turn to write to the output. */
     public StagedAssembly stageOn(OutputSnapshot base) {
-        Assembled next;
+        return stage(base, /* inTurn= */ true);
+    }
+
+    private StagedAssembly stage(OutputSnapshot base, boolean inTurn) {
         try {
-            next = mergeWith(base);
+            return mergeWith(base, inTurn);
         } catch (FlowCutException e) {
             if (e.type() != ErrorType.LOST_ARTIFACT || base.isEmpty()) {
                 throw e;
@@ -59,21 +63,30 @@ public record JobAssembly(
             // Beginning again would bring back the job's own results, but not those of earlier jobs.
             LOG.info("{}; the results of the earlier videos are checked", e.getMessage());
             base.checkTheStore();
-            next = mergeWith(base);
+            return mergeWith(base, inTurn);
         }
+    }
+
+    private StagedAssembly mergeWith(OutputSnapshot base, boolean inTurn) {
+        CollectionMerge merge = new CollectionMerge(store, base, request.config(), progress.tally("videos listed"));
+        CollectionMerge.Merged merged = merge.process(request.outcomes());
+        String version = base.version();
+        if (inTurn) {
+            merge.continued().carryOver(files, output());
+        } else if (merge.continued().mayCarryOver(files, output())) {
+            // A review may be saving corrections now. Without a base, the commit assembles the labels again in its
+            // turn.
+            version = "";
+        }
+        Assembled next = write(merged, Optional.of(base));
         new GcRoots(store).keepStaged(next.manifest(), request.outcomes());
-        StagedAssembly staged = new StagedAssembly(base.version(), request.outcomes(), next.result(), next.manifest());
+        StagedAssembly staged = new StagedAssembly(version, request.outcomes(), next.result(), next.manifest());
         staged.write(files, Location.of(request.output()));
         return staged;
     }
 
     private Location output() {
         return Location.of(OutputManifest.published(request.output()));
-    }
-
-    private Assembled mergeWith(OutputSnapshot base) {
-        CollectionMerge merge = new CollectionMerge(store, base, request.config(), progress.tally("videos listed"));
-        return write(merge.process(request.outcomes()), Optional.of(base));
     }
 
     /** @param base empty where the job writes straight to its output */

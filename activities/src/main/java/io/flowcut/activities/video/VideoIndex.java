@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
@@ -169,6 +170,7 @@ public sealed interface VideoIndex {
      * @param pixelAspect width over height of a pixel of an anamorphic video; else 0
      * @param times null where the time stamps are times. Those of a raw stream only number its packets, and this has the time of each
      *     frame in units of the time base. Empty where the file states no frame rate
+     * @param checksums of each packet, for {@link FrameChecksums}; null in the index of an earlier release
      */
     record File(
             long size,
@@ -184,8 +186,14 @@ public sealed interface VideoIndex {
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean toneMapped,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) double pixelAspect,
-            @JsonInclude(JsonInclude.Include.NON_NULL) long @Nullable [] times)
+            @JsonInclude(JsonInclude.Include.NON_NULL) long @Nullable [] times,
+            @JsonInclude(JsonInclude.Include.NON_NULL) int @Nullable [] checksums)
             implements VideoIndex {
+
+        /** Whether a file has the size and the modification time that were recorded. */
+        public boolean describes(FileSystem.Entry file) {
+            return file.size() == size && file.modified().toEpochMilli() == modifiedMillis;
+        }
 
         private long[] stamps() {
             return times == null ? timestamps : times;
@@ -240,7 +248,8 @@ public sealed interface VideoIndex {
                             null,
                             toneMapped,
                             pixelAspect,
-                            times))
+                            times,
+                            null))
                     : Optional.empty();
         }
     }

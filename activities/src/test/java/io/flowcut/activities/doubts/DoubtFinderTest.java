@@ -71,7 +71,7 @@ class DoubtFinderTest {
 
     private static VideoIndex withKeyFrames(int... keyFrames) {
         return new VideoIndex.File(
-                0, 0, 1, 25, LongStream.range(0, FRAMES).toArray(), keyFrames, true, null, false, 0, null);
+                0, 0, 1, 25, LongStream.range(0, FRAMES).toArray(), keyFrames, true, null, false, 0, null, new int[0]);
     }
 
     private static Rle square(int left, int top, int side) {

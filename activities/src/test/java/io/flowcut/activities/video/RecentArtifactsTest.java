@@ -14,7 +14,8 @@ class RecentArtifactsTest {
     private ArtifactRef index(int frames) {
         long[] timestamps = LongStream.range(0, frames).toArray();
         return StoredJson.write(
-                store, new VideoIndex.File(1, 1, 1, 30, timestamps, new int[] {0}, true, null, false, 0, null));
+                store,
+                new VideoIndex.File(1, 1, 1, 30, timestamps, new int[] {0}, true, null, false, 0, null, new int[0]));
     }
 
     @Test

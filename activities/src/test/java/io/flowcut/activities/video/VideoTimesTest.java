@@ -124,7 +124,8 @@ class VideoTimesTest {
         long[] given = Stream.of(stamps.split(" "))
                 .mapToLong(stamp -> stamp.equals("-") ? Long.MIN_VALUE : Long.parseLong(stamp))
                 .toArray();
-        VideoIndex index = new VideoIndex.File(0, 0, 1, 90_000, given, new int[] {0}, false, null, false, 0, null);
+        VideoIndex index =
+                new VideoIndex.File(0, 0, 1, 90_000, given, new int[] {0}, false, null, false, 0, null, new int[0]);
 
         assertThat(all(given.length, frame -> 90_000 * index.seconds().applyAsDouble(frame)))
                 .containsExactly(

@@ -81,6 +81,6 @@ class MovedOutputTest extends CommandTest {
         Files.delete(old);
         Files.move(right, old);
         assertThat(places.find(recorded, digest)).isEqualTo(recorded);
-        assertThat(places.findsAnother(recorded, digest)).isFalse();
+        assertThat(places.findsAnother(recorded, digest, "")).isFalse();
     }
 }

@@ -25,7 +25,7 @@ public final class CameraClips {
      */
     public static Path write(Path file, int start, int frames, int ground) throws Exception {
         Files.createDirectories(file.getParent());
-        TestVideo.mpeg4("mp4", 96, 64)
+        TestVideo.mpeg4(file.toString().endsWith(".mkv") ? "matroska" : "mp4", 96, 64)
                 .showing(t -> frame(start + t / 8.0, ground))
                 .write(file, frames);
         return file;

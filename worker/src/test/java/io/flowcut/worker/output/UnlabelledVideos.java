@@ -112,7 +112,8 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
                 null,
                 false,
                 0,
-                null);
+                null,
+                new int[0]);
         VideoInfo info =
                 new VideoInfo(source, digest(content), FRAMES, SIDE, SIDE, StoredJson.write(store, index), List.of());
         ArtifactRef none = JsonLines.store(store, List.of());

@@ -97,7 +97,8 @@ class HtmlReportTest {
     private VideoResult video(String id, int frames, List<Track> all) {
         VideoTracks tracks = new VideoTracks(id, frames, WIDTH, HEIGHT, all);
         long[] stamps = LongStream.range(0, frames).toArray();
-        VideoIndex index = new VideoIndex.File(0, 0, 1, 10, stamps, new int[] {0}, true, null, false, 0, null);
+        VideoIndex index =
+                new VideoIndex.File(0, 0, 1, 10, stamps, new int[] {0}, true, null, false, 0, null, new int[0]);
         VideoInfo info = new VideoInfo(
                 new VideoSource(id, "/videos/" + id, Optional.empty()),
                 "0".repeat(64),

@@ -64,7 +64,7 @@ class MountsTest {
             FileSystem files = DiskFiles.FAST;
             MovedVideos places = new MovedVideos(Location.of(path.getRoot()), Optional.empty());
             print("missing", () -> MissingVideos.among(files, List.of(video.uri())));
-            print("replaced", () -> places.findsAnother(video.uri(), "0".repeat(64)));
+            print("replaced", () -> places.findsAnother(video.uri(), "0".repeat(64), ""));
             print("place", () -> places.find(video.uri(), "0".repeat(64)).equals(video.uri()));
             print("parsed", () -> parse(files.open(video).orElseThrow()));
             print("packets", () -> packets(path));

@@ -20,6 +20,8 @@ import java.util.List;
  *     second; empty where a release probed it that did not record this
  * @param otherStreams the numbers of the file's video streams that are not labelled
  * @param damagedImages the first of the images of a folder that are left out since they are damaged
+ * @param fingerprint identifies the frames of the whole video in any container, and at the start of a file that has grown; empty for a TIFF stack, and
+ *     where an earlier release has probed the video
  * @param sharesSide whether a split keeps it with the files that it continues. Only run.json says so, and not of the videos that an output had before
  *     splits did that, since these must keep their sides
  */
@@ -38,6 +40,7 @@ public record Footage(
         @Added String timeSource,
         @Added List<Integer> otherStreams,
         @Added List<String> damagedImages,
+        @Added String fingerprint,
         @Added boolean sharesSide) {
 
     public static final String SDR = "none";
@@ -52,6 +55,7 @@ public record Footage(
     public Footage {
         overlays = overlays.stream().limit(LISTED).toList();
         timeSource = timeSource == null ? "" : timeSource;
+        fingerprint = fingerprint == null ? "" : fingerprint;
         otherStreams = otherStreams == null ? List.of() : List.copyOf(otherStreams);
         damagedImages = damagedImages == null
                 ? List.of()
@@ -85,6 +89,7 @@ public record Footage(
                 timeSource,
                 List.of(),
                 List.of(),
+                "",
                 /* sharesSide= */ false);
     }
 
@@ -103,6 +108,7 @@ public record Footage(
                 timeSource,
                 otherStreams,
                 damagedImages,
+                fingerprint,
                 shares);
     }
 

@@ -139,7 +139,7 @@ public record VideoInfo(
         return from(new VideoSource(source.videoId(), uri, source.frameList(), source.choice(), source.prompts()));
     }
 
-    VideoInfo from(VideoSource other) {
+    public VideoInfo from(VideoSource other) {
         return new VideoInfo(
                 other,
                 digest,

@@ -71,8 +71,13 @@ public record VideoResult(
 
     /** This result for a video that lies elsewhere now. */
     public VideoResult at(String uri) {
+        return with(info.at(uri));
+    }
+
+    /** The same labels for another description of the same frames. */
+    public VideoResult with(VideoInfo video) {
         return new VideoResult(
-                info.at(uri),
+                video,
                 chunks,
                 tracks,
                 segments,
@@ -94,19 +99,7 @@ public record VideoResult(
     }
 
     public VideoResult withDoubts(List<Doubt> doubts) {
-        return new VideoResult(
-                info.withDoubts(doubts),
-                chunks,
-                tracks,
-                segments,
-                maskCount,
-                trackCount,
-                segmentCount,
-                stats,
-                shots,
-                naming,
-                plan,
-                origin);
+        return with(info.withDoubts(doubts));
     }
 
     public VideoResult with(VideoOrigin known) {

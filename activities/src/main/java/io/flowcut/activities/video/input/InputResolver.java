@@ -88,12 +88,14 @@ public final class InputResolver {
         ListedIds ids = new ListedIds();
         InputAccount account = new InputAccount();
         List<Candidate> found = find(inputs, choices, ids, account, known, progress);
+        List<String> uris = found.stream().map(Candidate::uri).distinct().toList();
+        known.published().ifPresent(output -> output.recognise(uris));
         if (known.collection().isPresent()) {
             found = inCollection(found, known.collection().get());
         }
         List<String> assigned = new VideoIds(found, known).assign();
         for (Candidate video : found) {
-            known.collection()
+            known.published()
                     .filter(videos -> videos.isSuccessor(video.uri())
                             || !videos.idsAt(video.uri()).isEmpty())
                     .ifPresent(any -> known.vacate(video.uri()));
@@ -117,7 +119,6 @@ public final class InputResolver {
 
     /** A file that is given without a range or a region stands for the views of it that a list has added to the collection. */
     private List<Candidate> inCollection(List<Candidate> found, KnownVideos.Published collection) {
-        collection.recognise(found.stream().map(Candidate::uri).distinct().toList());
         Set<String> listed = new HashSet<>();
         Set<String> chosenIds = new HashSet<>();
         for (Candidate video : found) {

@@ -28,20 +28,26 @@ public final class KnownVideos {
 
     private final Map<String, String> uris = new TreeMap<>();
     private final Map<String, String> ids = new HashMap<>();
-    private Optional<Published> collection = Optional.empty();
+    private Optional<Published> published = Optional.empty();
     private Supplier<Map<String, Integer>> frames = Map::of;
 
-    /** The videos of a collection, as the inputs of a job that appends meet them. An input is named by its URI. */
+    /** The videos that an output has, as the inputs of a job meet them. An input is named by its URI. */
     public interface Published {
         /** Is told all inputs before it is asked about any. */
         void recognise(Collection<String> inputs);
 
+        /** Whether the job appends, so that all of these videos stay. */
+        boolean areKept();
+
         boolean has(String id);
+
+        /** Whether an id is that of a video whose frames an input does not have. An input that cannot be read may have any. */
+        boolean isAnother(String id, String input);
 
         /** The ids of the videos that an input is known to be. A file may have several views. */
         List<String> idsAt(String input);
 
-        /** Whether an input is a new video at the place of an earlier one, as after a recorder has rotated its files. */
+        /** Whether an input is a new video at the place of an earlier one. */
         boolean isSuccessor(String input);
 
         /** The views of an input that lists have chosen; empty unless the collection has only such views of it. */
@@ -100,9 +106,9 @@ public final class KnownVideos {
         });
     }
 
-    /** For a job that appends. Every earlier video then stays, so a new one must not get its id just by its name. */
-    public void reserve(Published videos) {
-        collection = Optional.of(videos);
+    /** Lets the videos of an output keep their ids wherever they are. If the job appends, no other video gets one of these ids. */
+    public void recogniseBy(Published videos) {
+        published = Optional.of(videos);
     }
 
     /** @param byId gives the number of frames of each video in the output; it is rarely needed */
@@ -116,14 +122,18 @@ public final class KnownVideos {
         return id(uri).map(id -> frames.get().get(id)).equals(Optional.of(count));
     }
 
+    Optional<Published> published() {
+        return published;
+    }
+
     /** Present for a job that appends. */
     Optional<Published> collection() {
-        return collection;
+        return published.filter(Published::areKept);
     }
 
     boolean mayTake(String id, VideoIds.Candidate video) {
         String uri = video.uri();
-        return collection
+        return collection()
                 .map(videos -> videos.has(id)
                         ? videos.mayTake(id, uri, video.choice().isPresent())
                         : uri.equals(uris.getOrDefault(id, uri)))

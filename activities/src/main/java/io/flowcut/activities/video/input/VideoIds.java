@@ -82,9 +82,10 @@ public final class VideoIds {
 
     /** The ids of the videos, in their order. */
     List<String> assign() {
-        give(video -> Optional.of(video.name()).filter(name -> video.chosen()));
-        known.collection().ifPresent(this::giveRecognised);
+        give(video -> Optional.of(video.name()).filter(name -> video.chosen() && !namesAnother(video)));
+        known.published().ifPresent(this::giveRecognised);
         give(video -> known.id(video.uri()));
+        known.published().ifPresent(output -> number(video -> output.isSuccessor(video.uri())));
         Predicate<Candidate> ownsName = alone(video -> safe(video.name()));
         Predicate<Candidate> ownsFileName = alone(video -> video.uri().replaceFirst(".*/(?=.)", ""));
         ListMultimap<List<String>, String> absent = known.absent(taken);
@@ -116,15 +117,27 @@ public final class VideoIds {
         return all;
     }
 
-    /** The videos of a collection keep their ids wherever they lie. A new video at the place of an earlier one is numbered. */
-    private void giveRecognised(KnownVideos.Published collection) {
-        give(video -> collection.idsAt(video.uri()).stream()
-                .filter(id -> known.mayTake(id, video))
+    /** Whether a list gives a video the id of another one, which a job that appends must keep. */
+    private boolean namesAnother(Candidate video) {
+        return known.collection()
+                .filter(collection -> collection.isAnother(video.name(), video.uri()))
+                .isPresent();
+    }
+
+    /** The videos of an output keep their ids wherever they are. A video whose listed id belongs to another one has that id with a number. */
+    private void giveRecognised(KnownVideos.Published output) {
+        give(video -> output.idsAt(video.uri()).stream()
+                .filter(id -> !taken.contains(id) && known.mayTake(id, video))
+                .filter(id -> !video.chosen() || id.startsWith(safe(video.name()) + "-"))
                 .findFirst());
+        number(Candidate::chosen);
+    }
+
+    /** Gives those of some videos that have no id yet their name with a number. */
+    private void number(Predicate<Candidate> wanted) {
         for (int i = 0; i < ids.length; i++) {
-            Candidate video = videos.get(i);
-            if (ids[i] == null && collection.isSuccessor(video.uri())) {
-                ids[i] = numbered(video);
+            if (ids[i] == null && wanted.test(videos.get(i))) {
+                ids[i] = numbered(videos.get(i));
             }
         }
     }

@@ -13,6 +13,7 @@ import io.flowcut.activities.video.decode.Codecs;
 import io.flowcut.activities.video.decode.DecodedFrame;
 import io.flowcut.activities.video.decode.Fragments;
 import io.flowcut.activities.video.decode.FrameConverter;
+import io.flowcut.activities.video.decode.PacketChecksums;
 import io.flowcut.activities.video.decode.ToneMap;
 import io.flowcut.activities.video.decode.VideoBytes;
 import io.flowcut.activities.video.decode.VideoContainer;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public record FileProbe(
         Storage storage, FileSystem.Entry entry, Selection selection, ProbeCache cache, StepProgress progress) {
     private static final int THREADS = 2;
-    private static final String PACKETS = "listed packets";
+    private static final String PACKETS = "packet listing";
 
     /** What is done to find the frames. */
     enum Effort {
@@ -85,9 +86,8 @@ public record FileProbe(
             // Refuses a wrong region before the file is read.
             selection.layout(LabelledFrames.all(1), size);
             Supplier<Frames> decoded = () -> new DecodingPass(decoder, survey, cache, progress).process(file, opener);
-            Frames frames = decodes || decoder.container().isRaw()
-                    ? decoded.get()
-                    : list(bytes, decoder).orElseGet(decoded);
+            PacketListing packets = list(bytes, decoder);
+            Frames frames = decodes ? decoded.get() : packets.frames().orElseGet(decoded);
             int[] timeBase = decoder.container().timeBase();
             long[] times = times(bytes, decoder.container(), frames);
             Function<@Nullable String, VideoIndex.File> index = mirrored -> new VideoIndex.File(
@@ -101,7 +101,8 @@ public record FileProbe(
                     mirrored,
                     hdr.isPresent() && settings.toneMap(),
                     aspect == 1 ? 0 : aspect,
-                    times);
+                    times,
+                    packets.checksums());
             // The same for a wrong range, before the file is read once more.
             selection.frames(index.apply(null));
             String content = effort == Effort.COUNT ? "" : rememberedDigest().orElseGet(() -> digest(bytes));
@@ -171,7 +172,7 @@ public record FileProbe(
             }
             decoder.size().check(entry.location().toString());
             LengthLimit.ofThisProcess().check(entry.location().toString(), declared, entry.size());
-            return list(bytes, decoder).filter(all -> all.timestamps().length > frames);
+            return list(bytes, decoder).frames().filter(all -> all.timestamps().length > frames);
         }
     }
 
@@ -188,27 +189,41 @@ public record FileProbe(
     }
 
     /**
-     * The frames by their packets; empty where these do not tell them. Those of a long video are stored.
+     * Lists the packets. The list of a long video is stored.
      *
      * @param decoder holds the first frame that can be decoded
      */
-    private Optional<Frames> list(VideoBytes bytes, VideoDecoder decoder) {
+    private PacketListing list(VideoBytes bytes, VideoDecoder decoder) {
         long declared = decoder.container().declaredFrames();
         boolean mayBeLong = declared <= 0 || declared > Survey.SECTION;
-        Supplier<Frames> listing = () -> {
+        Supplier<PacketListing> listing = () -> {
             try (VideoContainer container = container(bytes)) {
-                return PacketListing.frames(container, decoder.timestamp(), progress);
+                return PacketListing.of(container, decoder.timestamp(), progress);
             }
         };
-        Frames listed = mayBeLong && cache.settled() && entry.size() >= DividedProbe.SMALLEST_FILE
-                ? cache.ofFile(entry).remembered(PACKETS, Frames.class, listing)
+        return mayBeLong && cache.settled() && entry.size() >= DividedProbe.SMALLEST_FILE
+                ? cache.ofFile(entry).remembered(PACKETS, PacketListing.class, listing)
                 : listing.get();
-        return Optional.of(listed).filter(frames -> frames.timestamps().length > 0);
+    }
+
+    /** The checksums of all packets. */
+    int[] checksums() {
+        VideoBytes bytes = bytes();
+        try (VideoDecoder decoder = atFirstFrame(bytes)) {
+            return list(bytes, decoder).checksums();
+        }
+    }
+
+    /** The checksum of the first packet; none if the file has no packet. */
+    int[] firstChecksum() {
+        try (VideoContainer container = container(bytes())) {
+            return PacketChecksums.first(container);
+        }
     }
 
     /** What {@link #listIfLongerThan} has stored. */
     Optional<Frames> listed() {
-        return cache.ofFile(entry).find(PACKETS, Frames.class).filter(frames -> frames.timestamps().length > 0);
+        return cache.ofFile(entry).find(PACKETS, PacketListing.class).flatMap(PacketListing::frames);
     }
 
     /** The times of the frames where their stamps are none, as {@link VideoIndex.File} has them. */

@@ -67,7 +67,7 @@ public final class MovedVideos {
             return Location.of(nearby.get(0)).uri();
         }
         return nearby.stream()
-                .filter(place -> VideoContent.matches(place, digest))
+                .filter(place -> VideoContent.matches(place, digest, ""))
                 .findFirst()
                 .or(() -> stillThere ? Optional.empty() : nearby.stream().findFirst())
                 .map(place -> Location.of(place).uri())
@@ -75,17 +75,18 @@ public final class MovedVideos {
     }
 
     /**
-     * Whether {@link #find} gives a video with other content. It is for callers that name videos without reading them, so one that the user may not read
+     * Whether {@link #find} gives a video with other frames. It is for callers that name videos without reading them, so one that the user may not read
      * counts as unchanged.
      *
      * @throws HostFault when the disk fails
      */
-    public boolean findsAnother(String recorded, String digest) {
+    public boolean findsAnother(String recorded, String digest, String fingerprint) {
         try {
             return Location.of(recorded).path().filter(this::isUntouched).isEmpty()
                     && Location.of(search(recorded, digest))
                             .path()
-                            .filter(place -> look(place).isPresent() && !VideoContent.matches(place, digest))
+                            .filter(place ->
+                                    look(place).isPresent() && !VideoContent.matches(place, digest, fingerprint))
                             .isPresent();
         } catch (HostFault e) {
             if (!FileSystem.isDenied(e)) {

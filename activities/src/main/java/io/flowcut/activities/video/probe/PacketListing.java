@@ -1,39 +1,42 @@
 package io.flowcut.activities.video.probe;
 
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.video.decode.PacketChecksums;
 import io.flowcut.activities.video.decode.VideoContainer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.bytedeco.ffmpeg.avcodec.AVPacket;
 import org.bytedeco.ffmpeg.global.avcodec;
 
-/** Finds the frames of a video file by its packets, without decoding them. */
-final class PacketListing {
-    private static final FileProbe.Frames NONE = new FileProbe.Frames(new long[0], new int[0], List.of());
+/**
+ * What the packets of a video file tell without being decoded.
+ *
+ * @param frames a frame for each packet, in the order of their time stamps; empty where the packets do not tell the frames
+ * @param checksums as {@link PacketChecksums} computes them
+ */
+record PacketListing(Optional<FileProbe.Frames> frames, int[] checksums) {
 
-    private PacketListing() {}
-
-    /**
-     * A frame for each packet, in the order of their time stamps; none where these do not tell the frames.
-     *
-     * @param first time stamp of the first frame that can be decoded
-     */
-    static FileProbe.Frames frames(VideoContainer container, long first, StepProgress progress) {
+    /** @param first time stamp of the first frame that can be decoded */
+    static PacketListing of(VideoContainer container, long first, StepProgress progress) {
         LongStream.Builder shown = LongStream.builder();
         Set<Long> keys = new HashSet<>();
+        PacketChecksums checksums = new PacketChecksums(container);
+        boolean regular = !container.isRaw();
         StepProgress listed = progress.tally("frames listed");
         AVPacket packet = avcodec.av_packet_alloc();
         try {
             while (container.read(packet)) {
                 long timestamp = packet.pts();
                 int flags = packet.flags();
+                checksums.add(packet);
                 avcodec.av_packet_unref(packet);
                 boolean repeatedKey = (flags & avcodec.AV_PKT_FLAG_KEY) != 0 && !keys.add(timestamp);
                 if (timestamp == Long.MIN_VALUE || (flags & avcodec.AV_PKT_FLAG_CORRUPT) != 0 || repeatedKey) {
-                    return NONE;
+                    regular = false;
                 }
                 if (timestamp >= first && (flags & avcodec.AV_PKT_FLAG_DISCARD) == 0) {
                     shown.add(timestamp);
@@ -48,6 +51,7 @@ final class PacketListing {
                 .filter(i -> keys.contains(sorted[i]))
                 .toArray();
         FileProbe.Frames frames = new FileProbe.Frames(sorted, keyFrames, List.of());
-        return sorted.length > 0 && sorted[0] == first && frames.rise() ? frames : NONE;
+        boolean tellsFrames = regular && sorted.length > 0 && sorted[0] == first && frames.rise();
+        return new PacketListing(tellsFrames ? Optional.of(frames) : Optional.empty(), checksums.finish());
     }
 }

@@ -9,7 +9,9 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.video.FrameChecksums;
 import io.flowcut.activities.video.ReleasedReading;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -28,24 +30,29 @@ public final class VideoContent {
     private static final Cache<Question, Boolean> ANSWERS =
             Caffeine.newBuilder().maximumSize(100_000).build();
 
-    private record Question(FileSystem.Entry video, String digest) {}
+    private record Question(FileSystem.Entry video, String digest, String fingerprint) {}
 
     private VideoContent() {}
 
     /** Which of some digests is that of a video. What is missing, or is no video, has none. */
     public static Optional<String> among(Storage storage, String uri, Set<String> digests) {
+        return among(storage, new VideoSource("video", uri, Optional.empty()), digests);
+    }
+
+    /** The same for a video that may have a list of frames. */
+    public static Optional<String> among(Storage storage, VideoSource video, Set<String> digests) {
         try {
-            return find(storage, uri, digests);
+            return find(storage, video.uri(), video.frameList(), digests);
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
             return Optional.empty();
         }
     }
 
-    private static Optional<String> find(Storage storage, String uri, Set<String> digests) {
-
+    private static Optional<String> find(
+            Storage storage, String uri, Optional<ArtifactRef> frameList, Set<String> digests) {
         VideoProber prober = new VideoProber(storage);
-        VideoSource start = new VideoSource("video", uri, Optional.empty()).with(FootageConfig.DEFAULT.between(0, 2));
+        VideoSource start = new VideoSource("video", uri, frameList).with(FootageConfig.DEFAULT.between(0, 2));
         Map<VideoSource, VideoInfo> probed = new HashMap<>();
         Predicate<String> fits = digest -> {
             VideoInfo now = probed.computeIfAbsent(prober.asLabelled(start, digest), prober::probe);
@@ -75,15 +82,30 @@ public final class VideoContent {
         }
     }
 
+    /** Whether a video has the frames of a fingerprint, and perhaps more after them. What is missing, or is no video, has none. */
+    public static boolean hasFrames(Storage storage, String uri, String fingerprint) {
+        VideoSource source = new VideoSource("video", uri, Optional.empty());
+        ChecksumReader reader = new ChecksumReader(storage);
+        try {
+            return !fingerprint.isEmpty()
+                    && FrameChecksums.start(reader.first(source).fingerprint())
+                            .equals(FrameChecksums.start(fingerprint))
+                    && reader.all(source).match(fingerprint) != FrameChecksums.Match.OTHER;
+        } catch (FlowCutException e) {
+            FileSystem.rethrowUnlessOfFile(e);
+            return false;
+        }
+    }
+
     /**
-     * Whether a video on a disk has a digest, for a caller that has no store.
+     * Whether a video on a disk has a digest or the frames of a fingerprint, for a caller that has no store.
      *
      * @throws HostFault when it cannot be read, or may not be
      */
-    static boolean matches(Path video, String digest) {
+    static boolean matches(Path video, String digest, String fingerprint) {
         return DiskFiles.FAST
                 .stat(Location.of(video))
-                .filter(entry -> ANSWERS.get(new Question(entry, digest), VideoContent::answer))
+                .filter(entry -> ANSWERS.get(new Question(entry, digest, fingerprint), VideoContent::answer))
                 .isPresent();
     }
 
@@ -93,8 +115,10 @@ public final class VideoContent {
             Path scratch = work.path().resolve("scratch");
             try (Storage storage =
                     new Storage(new StorageOptions(store, "", "", false, "", 0, scratch, Long.MAX_VALUE, Set.of()))) {
-                return find(storage, question.video().location().uri(), Set.of(question.digest()))
-                        .isPresent();
+                String uri = question.video().location().uri();
+                return find(storage, uri, Optional.empty(), Set.of(question.digest()))
+                                .isPresent()
+                        || hasFrames(storage, uri, question.fingerprint());
             }
         }
     }

@@ -7,12 +7,14 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.OmeSet;
 import io.flowcut.activities.image.Tiff;
+import io.flowcut.activities.video.FrameChecksums;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.decode.ToneMap;
 import io.flowcut.activities.video.decode.VideoBytes;
 import io.flowcut.activities.video.input.Photographs;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Footage;
@@ -21,6 +23,7 @@ import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -239,27 +242,35 @@ public record VideoProber(Storage storage, Clock clock) {
     }
 
     /**
-     * A labelled video with an index that its frames can be read by. Where the store had lost that, the video is listed again.
+     * A labelled video with an index that its frames can be read by. The video is listed again where the store had lost that index, or where its file may have
+     * been remuxed or has grown.
      *
-     * @throws FlowCutException of type BadInput when it is then gone or has changed
+     * @throws FlowCutException of type BadInput when it is then gone or has other frames
      */
     public VideoInfo readable(VideoInfo labelled) {
-        if (!(VideoIndex.of(labelled, storage.artifacts()) instanceof VideoIndex.Folder folder
-                && folder.hasNamesAlone())) {
+        VideoIndex index = VideoIndex.of(labelled, storage.artifacts());
+        String fingerprint = labelled.footage().fingerprint();
+        boolean lost = index instanceof VideoIndex.Folder folder && folder.hasNamesAlone();
+        boolean rewritten = !fingerprint.isEmpty()
+                && index instanceof VideoIndex.File file
+                && !file.describes(entry(labelled.source()));
+        if (!lost && !rewritten) {
             return labelled;
         }
         // With a range, the probe lists the other frames without decoding them.
-        VideoSource source = new VideoSource(
-                        labelled.source().videoId(), labelled.source().uri(), Optional.empty())
-                .with(FootageConfig.DEFAULT.between(0, 1));
+        FootageConfig start = Settings.with(
+                FootageConfig.DEFAULT.between(0, 1),
+                Map.of("toneMap", labelled.source().settings().toneMap()));
+        VideoSource source =
+                new VideoSource(labelled.source().videoId(), labelled.source().uri(), Optional.empty()).with(start);
         VideoInfo now = probe(asLabelled(source, labelled.digest()));
-        if (!now.digest().equals(labelled.digest())) {
+        if (!now.digest().equals(labelled.digest()) && !FrameChecksums.areIn(fingerprint, now, storage.artifacts())) {
             throw FlowCutException.badInput(source.uri(), "not the video that was labelled: its content changed since");
         }
-        return now;
+        return lost || !now.digest().equals(labelled.digest()) ? now : labelled;
     }
 
-    private boolean isImage(VideoSource source, FileSystem.Entry entry) {
+    boolean isImage(VideoSource source, FileSystem.Entry entry) {
         // A TIFF file of one page may also be a stack that was cut short, or the first file of a set.
         return !source.choice().orElse(VideoSource.Choice.DEFAULT).stack()
                 && Photographs.isImage(storage.files(), entry.location())

@@ -9,6 +9,7 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.Orientation;
+import io.flowcut.activities.video.FrameChecksums;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
@@ -113,6 +114,7 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
                 whole.index().hasTimes() ? Footage.FROM_FILE : Footage.ASSUMED,
                 whole.otherStreams(),
                 whole.damagedImages(),
+                FrameChecksums.of(whole.index()).fingerprint(),
                 /* sharesSide= */ false);
         boolean plain = layout.hasAllPixels()
                 && !layout.mirrored()

@@ -450,7 +450,7 @@ class FootageTest {
     private static void assertPlain(VideoInfo video) {
         assertThat(video.footage())
                 .usingRecursiveComparison()
-                .ignoringFields("timeSource")
+                .ignoringFields("timeSource", "fingerprint")
                 .isEqualTo(Footage.plain(video.frames(), video.width(), video.height()));
     }
 

@@ -34,7 +34,7 @@ final class AppendTarget {
         published = new OutputSnapshot(storage.files(), storage.artifacts(), folder);
         published.requireKnown();
         published.manifest().map(OutputManifest::found).ifPresent(this::requireThisStore);
-        identities = new VideoIdentities(published, storage);
+        identities = new VideoIdentities(published, storage, /* appends= */ true);
     }
 
     /** Reading the videos back from their labels would lose what another store still has. */
@@ -53,7 +53,7 @@ final class AppendTarget {
 
     /** Lets the collection's videos keep their ids wherever they lie, and keeps these from other videos of the same name, such as the next day's of the same camera. */
     void reserveIds(KnownVideos known) {
-        known.reserve(identities);
+        known.recogniseBy(identities);
     }
 
     /**

@@ -12,6 +12,7 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.classes.ClassDefinitions.Definition;
 import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.collection.OutputSnapshot;
+import io.flowcut.activities.collection.VideoIdentities;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.propose.prompts.PromptReader;
@@ -80,10 +81,13 @@ public record Preparation(
     private record Listed(Prepared found, DatasetRequest request, List<LeftOutFiles> leftOut) {}
 
     private Listed list(List<String> named, String name, PipelineConfig config, String output, KnownVideos known) {
-        Optional<AppendTarget> target = Optional.of(Location.of(OutputManifest.published(output)))
-                .filter(folder -> config.dataset().append())
-                .map(folder -> new AppendTarget(storage, folder));
-        target.ifPresent(collection -> collection.reserveIds(known));
+        Location folder = Location.of(OutputManifest.published(output));
+        Optional<AppendTarget> target =
+                config.dataset().append() ? Optional.of(new AppendTarget(storage, folder)) : Optional.empty();
+        target.ifPresentOrElse(
+                collection -> collection.reserveIds(known),
+                () -> known.recogniseBy(new VideoIdentities(
+                        new OutputSnapshot(storage.files(), storage.artifacts(), folder), storage)));
         Inputs inputs = resolve(named, config, known);
         Prepared found = withPrompts(inputs, config);
         PipelineConfig settings = ClassInputs.read(config, storage);
