@@ -198,8 +198,9 @@ final class Cluster implements AutoCloseable {
         return run.lastLine();
     }
 
-    String submitByRelease(ProgramProcess.Release release, Path inputs) throws InterruptedException {
+    String submitByRelease(ProgramProcess.Release release, Path inputs, String... more) throws InterruptedException {
         List<String> arguments = quick("submit", inputs.toString(), "--out", out().toString(), "--name", "t");
+        arguments.addAll(List.of(more));
         try (ProgramProcess submit = beginByRelease(release, arguments)) {
             assertThat(submit.waitFor(120)).as(submit.err()).isZero();
             return submit.out().strip();

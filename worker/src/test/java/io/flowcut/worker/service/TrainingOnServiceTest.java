@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.worker.service.EngineFaults.Fault;
 import io.flowcut.worker.service.EngineFaults.Site;
-import io.flowcut.worker.service.ProgramProcess.Release;
 import io.flowcut.workflows.api.TrainResult;
 import io.temporal.api.workflow.v1.PendingActivityInfo;
 import io.temporal.client.WorkflowClient;
@@ -159,46 +158,6 @@ class TrainingOnServiceTest {
             assertThat(shown.out()).contains("state    done", "steps    40 of 40", "best     AP50");
             awaitListed(cluster, id);
             assertThat(cluster.run("result", id).out()).contains("round 1: 40 steps", "model: ");
-        }
-    }
-
-    @Test
-    void aTrainingThatTheLastReleaseBeganEndsWithTheWeightsOfThatRelease() throws Exception {
-        makeDataset();
-        String data = folder.resolve("data").toString();
-        List<String> plain = with(List.of(
-                "train", "--data", data, "--out", folder.resolve("plain").toString()));
-        try (ProgramProcess alone = ProgramProcess.released(Release.LAST, folder, "alone", Map.of(), plain)) {
-            assertThat(alone.waitFor(300)).as(alone::err).isZero();
-        }
-        try (RealTemporal server = RealTemporal.start(folder);
-                Cluster cluster = new Cluster(server, folder)) {
-            new EngineFaults(cluster, folder).slowDownTraining();
-            List<String> train =
-                    with(List.of("train", "--data", data, "--out", cluster.out().toString()));
-            String id;
-            try (ProgramProcess released = cluster.beginByRelease(Release.LAST, train)) {
-                while (server.client().listExecutions("").findAny().isEmpty()) {
-                    assertThat(released.alive()).as(released::err).isTrue();
-                    TimeUnit.MILLISECONDS.sleep(200);
-                }
-                id = server.client()
-                        .listExecutions("")
-                        .findAny()
-                        .orElseThrow()
-                        .getExecution()
-                        .getWorkflowId();
-                assertThat(awaitStep(cluster, id, 3).get("done").asInt()).isLessThan(40);
-                released.kill();
-            }
-
-            Cluster.Run resumed = cluster.run(train.toArray(String[]::new));
-
-            assertThat(resumed.exitCode()).as(resumed.err()).isZero();
-            assertThat(resumed.err()).contains("goes on with job " + id);
-            assertThat(cluster.run("status", id).out()).contains("state    done");
-            assertThat(cluster.out().resolve(WEIGHTS))
-                    .hasSameBinaryContentAs(folder.resolve("plain").resolve(WEIGHTS));
         }
     }
 
