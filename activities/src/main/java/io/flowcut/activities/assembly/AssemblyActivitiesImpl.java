@@ -30,6 +30,9 @@ public record AssemblyActivitiesImpl(Storage storage) implements AssemblyActivit
     @Override
     public AssemblyResult writeDataset(WriteRequest request) {
         return ActivityBoundary.call(progress -> new TrainingDataset(storage)
-                .write(request, new OutputFolder(storage.files(), request.output()), progress));
+                .write(
+                        DatasetClasses.numbered(storage.files(), request),
+                        new OutputFolder(storage.files(), request.output()),
+                        progress));
     }
 }

@@ -1,13 +1,13 @@
 package io.flowcut.activities.collection;
 
 import io.flowcut.workflows.config.ClassNames;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
  * Numbers the classes of labels that follow published ones. A published class keeps its number, also when no track has it any more, and new classes come
- * after it. The user can ask for other numbers in two ways: by a job without {@code --append} that has other classes, and outside of collections, by importing a label list
- * with {@code --classes}.
+ * after it. The numbers start again only where a list of classes has nothing in common with the published ones, and never in a collection.
  *
  * @param published in the order of their numbers
  */
@@ -20,7 +20,7 @@ public record ClassNumbers(List<String> published, Change change) {
         OF_A_COLLECTION,
         /** A correction or a removal in another output. */
         EDIT,
-        /** A job without {@code --append}. */
+        /** A job without {@code --append}, or the assembly of a dataset. */
         REPLACEMENT
     }
 
@@ -31,14 +31,12 @@ public record ClassNumbers(List<String> published, Change change) {
      * @param needed the classes that a new output with these labels would have, in its order
      */
     public List<String> of(List<String> listed, List<String> needed) {
-        List<String> listedNames =
-                listed.stream().filter(name -> !name.equals(ClassNames.NONE)).toList();
-        boolean inListedOrder =
-                published.stream().filter(listedNames::contains).toList().equals(listedNames);
+        boolean hasList = listed.stream().anyMatch(name -> !name.equals(ClassNames.NONE));
         boolean keeps = switch (change) {
             case OF_A_COLLECTION -> true;
-            case EDIT -> inListedOrder;
-            case REPLACEMENT -> inListedOrder && needed.containsAll(published);
+            // Every label list has "object", so it alone does not keep the first import from giving the numbers.
+            case EDIT -> !hasList || published.stream().anyMatch(name -> !name.equals(ClassNames.NONE));
+            case REPLACEMENT -> !hasList || !Collections.disjoint(published, needed);
         };
         return keeps
                 ? Stream.concat(published.stream(), needed.stream()).distinct().toList()

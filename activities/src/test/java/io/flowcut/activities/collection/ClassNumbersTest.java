@@ -15,10 +15,15 @@ class ClassNumbersTest {
             EDIT            | car bus object | car bus    | car bus van object | car bus object van
             EDIT            | object         | car object | car object         | car object
             REPLACEMENT     | object zebra ant | object   | object ant zebra   | object zebra ant
-            REPLACEMENT     | car bus        | bus car    | bus car            | bus car
-            REPLACEMENT     | car bus        | bus        | bus                | bus
+            EDIT            | zebra object   | ant zebra object | ant zebra object | zebra object ant
+            REPLACEMENT     | object zebar zebra | object | object zebra       | object zebar zebra
+            REPLACEMENT     | object zebra   | object     | object             | object zebra
+            REPLACEMENT     | car bus        | ant bus car | ant bus car       | car bus ant
+            REPLACEMENT     | car bus        | bus        | bus                | car bus
+            REPLACEMENT     | object         | car        | car object         | object car
+            REPLACEMENT     | car object     | cat dog    | cat dog            | cat dog
             """)
-    void publishedClassesKeepTheirNumbersUnlessTheUserListsOthers(
+    void publishedClassesKeepTheirNumbersUnlessAllAreReplaced(
             ClassNumbers.Change change, String published, String listed, String needed, String expected) {
         assertThat(new ClassNumbers(words(published), change).of(words(listed), words(needed)))
                 .isEqualTo(words(expected));

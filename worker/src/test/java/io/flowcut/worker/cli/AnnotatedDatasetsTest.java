@@ -82,6 +82,21 @@ class AnnotatedDatasetsTest extends CommandTest {
         return Json.text(Rle.full(side, side).placed(left, 10, 64, 48));
     }
 
+    @Test
+    void aClassKeepsItsNumberWhenADatasetGrowsOrShrinks() throws IOException {
+        writeYolo();
+        writeCoco();
+        for (List<String> sources : List.of(List.of("coco"), List.of("coco", "yolo"), List.of("yolo"))) {
+            List<String> command = new ArrayList<>(List.of("dataset", "assemble", "--out", path("dataset")));
+            sources.forEach(source -> command.add(path(source)));
+            succeed(command.toArray(String[]::new));
+
+            assertThat(json("dataset/train.json").get("categories").findValuesAsText("name"))
+                    .startsWith("dog", "horse");
+        }
+        assertThat(json("dataset/dataset.json").get("classes")).hasToString("[\"dog\",\"horse\",\"cat\"]");
+    }
+
     private void assembleAll() throws IOException {
         writeYolo();
         writeCoco();

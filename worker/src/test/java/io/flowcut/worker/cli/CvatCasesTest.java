@@ -72,19 +72,21 @@ class CvatCasesTest extends CommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"all.zip", "zebras.zip"})
-    void classesAreNumberedByTheLabelListWhicheverOfThemABatchUses(String file) throws IOException {
+    void newClassesAreNumberedByTheLabelListWhicheverOfThemABatchUses(String file) throws IOException {
         List<JsonNode> tracks = imported("class-order/" + file, "--classes");
-        assertThat(tracks).anyMatch(track -> track.get("category_id").asInt() == 1);
+
+        assertThat(tracks).anyMatch(track -> track.get("category_id").asInt() == 3);
+
         succeed("export", path("labels"), "--format", "yolo", "--classes", "--out", path("yolo"));
         assertThat(folder.resolve("yolo/data.yaml"))
                 .content()
                 .endsWith(
-                        "  0: 'zebra'\n  1: 'no'\n  2: '7'\n  3: 'ant: big'\n  4: 'unused'\n  5: 'object'\n  6: 'crate'\n");
+                        "  0: 'object'\n  1: 'crate'\n  2: 'zebra'\n  3: 'no'\n  4: '7'\n  5: 'ant: big'\n  6: 'unused'\n");
         // What nobody named is an object still.
         assertThat(json("labels/annotations.json").get("annotations"))
                 .filteredOn(track -> !track.has("checked"))
                 .isNotEmpty()
-                .allMatch(track -> track.get("category_id").asInt() == 6);
+                .allMatch(track -> track.get("category_id").asInt() == 1);
     }
 
     @Test

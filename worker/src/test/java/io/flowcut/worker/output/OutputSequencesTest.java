@@ -288,7 +288,6 @@ class OutputSequencesTest {
             apply(change, done);
             if (!append) {
                 ids.clear();
-                numbers.clear();
             }
             if (done) {
                 assertThat(other().output().snapshot().lacksCorrections()).isFalse();
@@ -328,10 +327,6 @@ class OutputSequencesTest {
                     here.resolve("task.xml"),
                     "<annotations><meta><task><name>t</name><size>2</size><labels><label><name>%s</name></label></labels></task></meta><track label=\"%<s\">%s%s</track></annotations>"
                             .formatted(name, box.formatted(0, video, video + 8), box.formatted(1, video, video + 8)));
-            if (other().output().snapshot().summary().appended() == null) {
-                // The label list gives the numbers in an output that is no collection.
-                numbers.clear();
-            }
             CvatImport task =
                     new CvatImport(file).with(CvatImport.Option.CLASSES, true).with(CvatImport.Option.OVERWRITE, true);
             CorrectionImport run = new CorrectionImport(writer().config(), out.toString());

@@ -41,6 +41,10 @@ public interface AssemblyActivities {
             // Earlier releases wrote none.
             classes = classes == null ? List.of(ClassNames.NONE) : List.copyOf(classes);
         }
+
+        public SegmentSelection withClasses(List<String> others) {
+            return new SegmentSelection(labels, segments, index, dropped, warnings, others, read);
+        }
     }
 
     /** Everything that the dataset is made of. */

@@ -15,9 +15,12 @@ import io.flowcut.activities.output.LayeredMasks;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.output.SafeNames;
+import io.flowcut.workflows.config.ClassNames;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * DAVIS palette PNGs, {@code VIDEO/FRAME.png} for every labelled frame. Objects get the labels 1, 2 and so on by falling score
@@ -26,6 +29,8 @@ import java.util.Map;
  * Pixels that were not looked at are void. From 255 objects on, the images are grey with 16 bits.
  */
 final class DavisExport {
+    private static final String META = "meta.json";
+
     private DavisExport() {}
 
     static long write(Export export) {
@@ -34,7 +39,8 @@ final class DavisExport {
         export.requireOwnNames("");
         long objects = 0;
         Map<Integer, String> classes = dataset.classNames();
-        ObjectNode meta = Json.COMPACT.createObjectNode();
+        ObjectNode meta = earlierMeta(export);
+        boolean hasMeta = !classes.isEmpty() || !meta.isEmpty();
         for (LabelledVideo video : dataset.videos()) {
             List<LabelledTrack> tracks = dataset.tracks(video);
             if (tracks.size() > LayeredMasks.MAX_LABEL) {
@@ -46,13 +52,26 @@ final class DavisExport {
             objects += tracks.size();
             ObjectNode entry = meta.withObjectProperty("videos").putObject(video.fileName());
             ObjectNode labels = entry.putObject("objects");
-            tracks.forEach(track ->
-                    labels.putObject(String.valueOf(labels.size() + 1)).put("category", classes.get(track.category())));
+            tracks.forEach(track -> labels.putObject(String.valueOf(labels.size() + 1))
+                    .put("category", classes.getOrDefault(track.category(), ClassNames.NONE)));
         }
-        if (!classes.isEmpty()) {
-            output.write("meta.json", meta.toPrettyString() + "\n");
+        if (hasMeta) {
+            output.write(META, meta.toPrettyString() + "\n");
         }
         return objects;
+    }
+
+    /** The videos that earlier exports wrote to the same folder keep their classes. */
+    private static ObjectNode earlierMeta(Export export) {
+        Location file = export.target().resolve(META);
+        Optional<byte[]> content = export.files().read(file);
+        try {
+            return content.isEmpty()
+                    ? Json.COMPACT.createObjectNode()
+                    : Json.COMPACT.readValue(content.get(), ObjectNode.class);
+        } catch (IOException e) {
+            throw badInput(file, "is damaged; delete it, or export to another folder");
+        }
     }
 
     private static void write(
