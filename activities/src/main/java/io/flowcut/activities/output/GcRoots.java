@@ -1,10 +1,12 @@
 package io.flowcut.activities.output;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Garbage;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.ArtifactRef;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,8 @@ public record GcRoots(ArtifactStore store) {
 
     /** The labels of the commit that is under way. */
     private static final String COMMITTED = "next-";
+
+    private static final String MOVED = "moved-";
 
     /** @param ofTheJob the outcomes of the job's own videos, which it needs again if the output changes before it publishes */
     public void keepStaged(OutputManifest manifest, ArtifactRef ofTheJob) {
@@ -40,7 +44,20 @@ public record GcRoots(ArtifactStore store) {
     public void keepCommitted(OutputManifest manifest, Optional<OutputManifest> base) {
         base.filter(published -> isRootOf(COMMITTED + manifest.id(), published))
                 .ifPresent(published -> published.write(store));
+        if (base.isEmpty()) {
+            keepMovedOutput(manifest.id());
+        }
         store.keep(COMMITTED + manifest.id(), manifest.json());
+    }
+
+    /**
+     * A root for a folder that is empty belongs to an output that was moved or deleted. If an earlier release wrote that output, it has no
+     * {@link FrameRecords} and still needs its artifacts, so its root stays under another name until {@code gc --forget} names the folder.
+     */
+    private void keepMovedOutput(String id) {
+        store.kept(id)
+                .filter(root -> !Json.own(root, JsonNode.class).has(OutputFormat.VERSION))
+                .ifPresent(root -> store.keep(MOVED + Sha256.of(root), root));
     }
 
     /** Called after that commit. A job's staged labels keep their root, unless these are they. */

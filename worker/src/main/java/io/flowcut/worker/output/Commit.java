@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.output.FrameRecords;
 import io.flowcut.activities.output.StoredOutput;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.workflows.error.FlowCutException;
@@ -73,6 +74,7 @@ record Commit(String staging, List<String> masks, List<String> outdatedMasks, Ma
         Stream.of(OutputNames.REPORT, OutputNames.PREVIEW, OutputNames.ARENA)
                 .forEach(name ->
                         staged.file(name).ifPresent(file -> rest.add(() -> files.move(file, root.resolve(name)))));
+        staged.file(FrameRecords.FILE).ifPresent(file -> rest.add(() -> files.move(file, FrameRecords.in(root))));
         ownFiles.forEach((path, text) -> rest.add(
                 () -> files.write(below(root, path), out -> out.write(text.getBytes(StandardCharsets.UTF_8)))));
         StoredOutput.OBSOLETE_FILES.forEach(path -> rest.add(() -> files.delete(root.resolve(path))));

@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CorrectionState;
+import io.flowcut.activities.output.FrameRecords;
 import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.packed.PackedFolder;
@@ -139,6 +140,7 @@ public final class OutputWriter implements AutoCloseable {
         // The manifest of a copy is that of its original, whose root must stay.
         Optional<OutputManifest> own = next.manifest().filter(manifest -> manifest.isOf(root));
         own.ifPresent(manifest -> roots.keepCommitted(manifest, base.manifest()));
+        next.manifest().ifPresent(manifest -> stageFrameRecords(base, manifest, next.staging()));
         Commit commit = new Commit(
                 next.staging().place().name(),
                 next.masks().replaced(),
@@ -147,6 +149,15 @@ public final class OutputWriter implements AutoCloseable {
         temporary.remove(next.staging());
         journal.enter(commit);
         carryOut(commit, () -> own.ifPresent(roots::moveToCommitted));
+    }
+
+    /** Corrections change no record, so their commits leave the file as it is. */
+    private void stageFrameRecords(OutputSnapshot base, OutputManifest next, Staging staging) {
+        boolean sameVideos = base.manifest().map(OutputManifest::found).equals(Optional.of(next.found()));
+        if (!sameVideos || !files.isFile(FrameRecords.in(root))) {
+            new FrameRecords(files, root)
+                    .stage(files, staging.place(), output.storage().artifacts(), next.found(), progress);
+        }
     }
 
     private void carryOut(Commit commit, Runnable moveRoot) {
