@@ -15,12 +15,19 @@ import org.jspecify.annotations.Nullable;
  * @param drawn the day on which the sample was drawn; the estimate is of the labels as they were then
  * @param precision the share of tracks that are right; null before the first verdict on one
  * @param missed the share of objects in a frame that have no mask; null before the first frame with an object
+ * @param scope null where the sample covers all videos of the output
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Estimate(
-        String drawn, @Nullable Share precision, @Nullable Share missed) {
+        String drawn,
+        @Nullable Share precision,
+        @Nullable Share missed,
+        @Nullable Scope scope) {
     /** The quantile of the normal distribution for an interval of 95%. */
     private static final double Z = 1.96;
+
+    /** For how many of the output's videos an estimate holds. The others were added or labelled again after the sample was drawn. */
+    public record Scope(int videos, int allVideos) {}
 
     /**
      * A share with its 95% confidence interval.
@@ -75,7 +82,7 @@ public record Estimate(
         }
     }
 
-    /** A sentence for each share. */
+    /** A sentence for each share, and one for the scope. */
     public List<String> sentences() {
         List<String> sentences = new ArrayList<>();
         if (precision != null) {
@@ -83,6 +90,10 @@ public record Estimate(
         }
         if (missed != null) {
             sentences.add("The share of missed objects is " + missed.text("frame") + ".");
+        }
+        if (scope != null) {
+            sentences.add("This holds for " + scope.videos() + " of the " + scope.allVideos()
+                    + " videos; the others were added or labelled again after the sample was drawn.");
         }
         return sentences;
     }
@@ -98,6 +109,10 @@ public record Estimate(
         Map<String, Double> metrics = new LinkedHashMap<>();
         put(metrics, "precision", precision);
         put(metrics, "missed", missed);
+        if (scope != null) {
+            metrics.put("videos", (double) scope.videos());
+            metrics.put("allVideos", (double) scope.allVideos());
+        }
         return metrics;
     }
 

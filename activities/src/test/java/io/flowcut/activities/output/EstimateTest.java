@@ -14,7 +14,7 @@ class EstimateTest {
         Share share = Share.of(90, 100);
         assertThat(share.low()).isCloseTo(0.8256, within(1e-4));
         assertThat(share.high()).isCloseTo(0.9448, within(1e-4));
-        assertThat(new Estimate("2026-01-02", Share.of(10, 10), null).sentences())
+        assertThat(new Estimate("2026-01-02", Share.of(10, 10), null, null).sentences())
                 .containsExactly("The precision of the tracks is 100% (95% interval 72% to 100%, from 10 tracks).");
     }
 

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Keeps the other processes of this machine, and those that share the locks of its disk, from changing an output folder. It ends with its process. */
-public final class FolderLock implements AutoCloseable {
+final class FolderLock implements AutoCloseable {
     /** Closing any channel of a file releases the process's lock on it. So a file that is locked here is not opened again. */
     private static final Map<Path, FileChannel> HELD = new HashMap<>();
 

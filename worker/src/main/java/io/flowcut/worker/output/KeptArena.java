@@ -119,7 +119,7 @@ public record KeptArena(FileSystem files, Location root) {
             }
         }
         if (!after.equals(before)) {
-            after.write(files, staged);
+            after.write(files, staged, root.resolve(OutputNames.ARENA));
         }
         return refused;
     }

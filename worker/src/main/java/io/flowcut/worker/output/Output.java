@@ -156,16 +156,7 @@ public final class Output {
     }
 
     /**
-     * Keeps the other writers of this machine out, as is needed to store a correction.
-     *
-     * @throws FolderInUse when one of them is at work
-     */
-    public FolderLock lock() {
-        return new FolderLock(root, localFolder());
-    }
-
-    /**
-     * Waits for the turn to commit.
+     * Waits for the turn to commit, or to store a correction.
      *
      * @throws FolderInUse when another writer is still at work at the end of the patience
      */
@@ -180,7 +171,7 @@ public final class Output {
 
     private OutputWriter write(Duration patience, boolean owner, StepProgress progress) {
         return FolderInUse.waitingFor(patience, () -> {
-            FolderLock lock = lock();
+            FolderLock lock = new FolderLock(root, localFolder());
             try {
                 return OutputWriter.begin(this, owner, progress, lock::close);
             } catch (RuntimeException | Error e) {
@@ -188,15 +179,6 @@ public final class Output {
                 throw e;
             }
         });
-    }
-
-    /**
-     * Takes the turn for a caller that holds the {@link #lock}, and keeps it.
-     *
-     * @throws FolderInUse when a writer on another machine is at work
-     */
-    public OutputWriter writeUnderLock() {
-        return OutputWriter.begin(this, /* owner= */ false, StepProgress.UNSHOWN, () -> {});
     }
 
     /**

@@ -244,8 +244,8 @@ final class SummaryWriter {
 
     /** A sample is of the tracks that were found, which the manifest of these labels has first. */
     private Optional<Estimate> estimate(OutputManifest run) {
-        return Sample.read(storage.files(), folder, new Outcomes(storage.artifacts()).labelled(run.found()))
-                .flatMap(Sample::estimate);
+        Iterable<VideoResult> found = new Outcomes(storage.artifacts()).labelled(run.found());
+        return Sample.read(storage.files(), folder, found).flatMap(sample -> sample.estimate(found));
     }
 
     /** The warnings about the collection, those about its videos, and whether the job has found next to nothing. */

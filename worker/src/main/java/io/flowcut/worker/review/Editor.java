@@ -20,11 +20,12 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Saves edits and undoes them, each only on the labels that the person saw. Thread-safe. */
+/** Saves edits, each only on the labels that the person saw, and undoes them. Thread-safe. */
 final class Editor {
     /** Memory for what undoing restores; the oldest steps go first. */
-    private static final long HISTORY_BYTES = 128L << 20;
+    private static final long HISTORY_BYTES = 256L << 20;
 
     private final OpenLabels labels;
     private final Publisher publisher;
@@ -37,15 +38,30 @@ final class Editor {
     private long steps = System.currentTimeMillis();
 
     /**
-     * @param before the {@link Checked} as JSON
+     * @param found the digest of the video's tracks before any correction
+     * @param before the {@link Checked} that the step found, as JSON
+     * @param result the one that it left
      * @param from the revision that the step found
      * @param after the revision that the step left
      * @param late the edit, if it was saved after its turn
      */
-    private record Change(String video, byte[] before, String from, String after, Optional<Consumer<TrackEdits>> late) {
+    private record Change(
+            String video,
+            String found,
+            byte[] before,
+            byte[] result,
+            String from,
+            String after,
+            Optional<Consumer<TrackEdits>> late) {
         Change renamed(String revision, String now) {
             return new Change(
-                    video, before, from.equals(revision) ? now : from, after.equals(revision) ? now : after, late);
+                    video,
+                    found,
+                    before,
+                    result,
+                    from.equals(revision) ? now : from,
+                    after.equals(revision) ? now : after,
+                    late);
         }
     }
 
@@ -110,22 +126,38 @@ final class Editor {
     /**
      * Undoes a step. That is a step as well, and undoing it does the first one again.
      *
-     * @throws Conflict when one of its videos has changed since
+     * @throws Conflict when its tracks have changed since; the step stays in the history then
      */
     long undo(long step) {
-        synchronized (labels) {
+        return publisher.locked(() -> {
             List<Change> changes = history.get(step);
             if (changes == null) {
                 throw new Conflict("This edit is too old, or was too large, to be undone.");
             }
             List<Undoing> videos =
                     changes.stream().map(change -> new Undoing(step, change)).toList();
-            List<Part> parts = videos.stream().map(Undoing::part).toList();
-            long undoing = publisher.locked(() -> step(reserve(), parts, Optional.empty()));
+            List<Undoing> untouched =
+                    videos.stream().filter(Undoing::isUntouched).toList();
+            List<Part> parts = videos.stream()
+                    .map(video -> video.isUntouched() ? video.part() : reversal(video.change))
+                    .toList();
+            long undoing = step(reserve(), parts, Optional.empty());
             history.remove(step);
-            videos.forEach(Undoing::rewriteHistory);
+            untouched.forEach(Undoing::rewriteHistory);
             return undoing;
-        }
+        });
+    }
+
+    /** Takes a step out of a video that others have edited since, and keeps their edits. */
+    private Part reversal(Change change) {
+        return new Part(change.video(), labels.card(change.video()).revision(), video -> {
+            if (!video.result().tracks().sha256().equals(change.found())) {
+                throw new Conflict(change.video() + " was labelled again since.");
+            }
+            return new Reversal(
+                            video, Json.own(change.before(), Checked.class), Json.own(change.result(), Checked.class))
+                    .process();
+        });
     }
 
     /** Takes a step out of one video. The edits whose turn was before it, but which were saved after it, are made again without it. */
@@ -159,6 +191,11 @@ final class Editor {
             }
         }
 
+        /** Whether nothing but these edits has changed the video since the step. */
+        boolean isUntouched() {
+            return labels.card(change.video()).revision().equals(expected);
+        }
+
         Part part() {
             return new Part(change.video(), expected, video -> {
                 Checked state = Json.own(change.before(), Checked.class);
@@ -167,8 +204,10 @@ final class Editor {
                     // States between these edits are not stored, so they have no revision until an undo reaches them.
                     String from = reached;
                     reached = UUID.randomUUID().toString();
-                    one.setValue(new Change(change.video(), Json.bytes(state), from, reached, edit));
+                    byte[] before = Json.bytes(state);
                     state = video.edited(state, edit.orElseThrow());
+                    one.setValue(
+                            new Change(change.video(), change.found(), before, Json.bytes(state), from, reached, edit));
                 }
                 return state;
             });
@@ -194,7 +233,7 @@ final class Editor {
         }
         // All are edited as the person saw them, since saving one part of a video may change the others.
         Map<VideoInfo, Checked> edited = new LinkedHashMap<>();
-        Map<Part, byte[]> before = new LinkedHashMap<>();
+        List<Supplier<Change>> changes = new ArrayList<>();
         for (Part part : parts) {
             OpenVideo video = labels.video(part.video());
             Checked checked = part.checked().apply(video);
@@ -202,16 +241,21 @@ final class Editor {
                 check.accept(video, checked.corrections());
             }
             edited.put(video.info(), checked);
-            before.put(part, Json.bytes(video.checked()));
+            String found = video.result().tracks().sha256();
+            byte[] before = Json.bytes(video.checked());
+            // The new revision is known once the step is saved.
+            changes.add(() -> new Change(
+                    part.video(),
+                    found,
+                    before,
+                    Json.bytes(checked),
+                    part.revision(),
+                    labels.card(part.video()).revision(),
+                    late));
         }
         publisher.willChange();
         labels.save(edited);
-        List<Change> changes = new ArrayList<>();
-        before.forEach((part, json) -> {
-            String after = labels.card(part.video()).revision();
-            changes.add(new Change(part.video(), json, part.revision(), after, late));
-        });
-        remember(number, changes);
+        remember(number, changes.stream().map(Supplier::get).toList());
         return number;
     }
 
@@ -224,6 +268,8 @@ final class Editor {
     }
 
     private static long bytes(List<Change> step) {
-        return step.stream().mapToLong(change -> change.before().length).sum();
+        return step.stream()
+                .mapToLong(change -> (long) change.before().length + change.result().length)
+                .sum();
     }
 }

@@ -106,8 +106,12 @@ final class Measurements {
                 .toList();
     }
 
-    /** @throws Conflict when the file has changed since the page read it; nothing is saved then */
-    synchronized Drawn save(Change change) {
+    /**
+     * Saves a change for a caller that keeps other writers out.
+     *
+     * @throws Conflict when the file has changed since the page read it; nothing is saved then
+     */
+    Drawn save(Change change) {
         String id = change.video();
         VideoInfo video = labels.card(id).info();
         FrameSize size = new FrameSize(video.width(), video.height());

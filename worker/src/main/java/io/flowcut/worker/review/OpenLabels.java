@@ -24,6 +24,7 @@ import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -209,9 +210,9 @@ final class OpenLabels {
                 .map(video -> video.info().labelled());
     }
 
-    /** As {@link Sample} knows the tracks that were found. */
-    synchronized String labelling() {
-        return Sample.labelling(loaded.videos.values());
+    /** The videos before any correction. */
+    synchronized Collection<VideoResult> results() {
+        return loaded.videos.values();
     }
 
     synchronized Optional<Sample> sample() {

@@ -9,6 +9,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.sam.ClickTracker;
 import io.flowcut.activities.segment.sam.Propagation;
 import io.flowcut.activities.video.View;
+import io.flowcut.worker.output.FolderInUse;
 import io.flowcut.worker.output.WaitingObjects;
 import io.flowcut.worker.review.QueuedObject.State;
 import io.flowcut.worker.review.QueuedObject.Status;
@@ -19,6 +20,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -204,13 +206,17 @@ final class Propagations extends BackgroundTask {
         jobs.values().stream().filter(QueuedObject::isOpen).findFirst().ifPresent(job -> {
             try {
                 requests.during(() -> propagate(job));
-                save(job, List.of());
+                FolderInUse.waitingFor(ChronoUnit.FOREVER.getDuration(), () -> {
+                    checkOpen();
+                    save(job, List.of());
+                    return job;
+                });
             } catch (CancellationException e) {
                 checkpoint(job);
                 throw e;
             } catch (RuntimeException e) {
                 if (e instanceof FlowCutException known && known.type() == ErrorType.STORAGE) {
-                    // As while another run has the folder. It is tried again.
+                    // The disk or the store may recover, so it is tried again.
                     throw e;
                 }
                 log.debug("a propagation failed", e);

@@ -5,7 +5,6 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.worker.output.FolderInUse;
-import io.flowcut.worker.output.FolderLock;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.OutputWriter;
 import io.flowcut.worker.output.Revision;
@@ -30,7 +29,7 @@ final class Publisher extends BackgroundTask {
 
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
 
-    /** How long another writer is waited for before the page says so. */
+    /** How long a commit waits for another writer before the page says so. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private static final Logger log = LoggerFactory.getLogger(Publisher.class);
@@ -40,10 +39,10 @@ final class Publisher extends BackgroundTask {
     private final IdleTimer idle;
 
     // The monitor of the labels guards all that follows.
-    private @Nullable FolderLock lock;
+    private @Nullable OutputWriter turn;
 
-    /** Edits go on while a commit is staged, so both may need the lock at once. */
-    private int lockHolders;
+    /** Edits go on while a commit is staged, so both may need the turn at once. */
+    private int turnHolders;
 
     /** Whether the labels lack changes that are not being written yet. */
     private boolean changed;
@@ -88,40 +87,37 @@ final class Publisher extends BackgroundTask {
     }
 
     /**
-     * Makes an edit under the monitor of the labels and the folder's lock.
+     * Makes an edit of the labels as they are stored now, under their monitor. No other writer on any machine changes the folder meanwhile.
      *
-     * @throws FolderInUse when another run stays at work in the folder
+     * @throws FolderInUse at once when another writer is at work. Callers wait for it without the monitor, so that the page can still read
      */
     <T> T locked(Supplier<T> edit) {
-        return FolderInUse.waitingFor(PATIENCE, () -> {
-            synchronized (labels) {
-                acquire();
-                try {
-                    refresh();
-                    if (!recorded && !writing) {
-                        try (OutputWriter writer = output.writeUnderLock()) {
-                            writer.recordCorrections(seen);
-                        }
-                        recorded = true;
-                    }
-                    return edit.get();
-                } finally {
-                    release();
+        synchronized (labels) {
+            OutputWriter writer = acquire();
+            try {
+                refresh();
+                if (!recorded && !writing) {
+                    writer.recordCorrections(seen);
+                    recorded = true;
                 }
+                return edit.get();
+            } finally {
+                release();
             }
-        });
+        }
     }
 
-    private void acquire() {
-        if (lockHolders == 0) {
-            lock = output.lock();
+    private OutputWriter acquire() {
+        if (turnHolders == 0) {
+            turn = output.write(Duration.ZERO);
         }
-        lockHolders++;
+        turnHolders++;
+        return Objects.requireNonNull(turn);
     }
 
     private void release() {
-        if (--lockHolders == 0) {
-            Objects.requireNonNull(lock).close();
+        if (--turnHolders == 0) {
+            Objects.requireNonNull(turn).close();
         }
     }
 
@@ -166,12 +162,13 @@ final class Publisher extends BackgroundTask {
     private void publish(boolean withReport) {
         Stopwatch taken = FolderInUse.waitingFor(PATIENCE, () -> {
             Stopwatch attempt = Stopwatch.createStarted();
+            OutputWriter writer;
             synchronized (labels) {
-                acquire();
+                writer = acquire();
                 writing = true;
             }
             boolean done = false;
-            try (OutputWriter writer = output.writeUnderLock()) {
+            try {
                 commit(writer, withReport);
                 done = true;
             } finally {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.corrections.Sample;
 import io.flowcut.activities.corrections.TrackEdits;
 import io.flowcut.activities.models.objectness.ShippedEncoder;
 import io.flowcut.activities.models.runtime.ModelRuntime;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -31,7 +29,8 @@ final class Review implements AutoCloseable {
     /** Examples that tracks are compared with at most. */
     private static final int EXAMPLES = 32;
 
-    private static final Duration RETRY = Duration.ofMillis(300);
+    /** How long a request waits for another writer. It ends before a proxy gives up on it, and the page then repeats it. */
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private final IdleTimer requests = new IdleTimer();
     private final IdleTimer edits = new IdleTimer();
@@ -235,8 +234,10 @@ final class Review implements AutoCloseable {
     }
 
     Nothing stop(Stop request) {
-        propagations.stop(request.id(), request.keep());
-        return new Nothing();
+        return editing(() -> {
+            propagations.stop(request.id(), request.keep());
+            return new Nothing();
+        });
     }
 
     Nothing learn(Learn request) {
@@ -255,11 +256,11 @@ final class Review implements AutoCloseable {
     }
 
     Sampled draw(Nothing request) {
-        return new Sampled(Optional.of(sampler.draw()));
+        return new Sampled(Optional.of(editing(sampler::draw)));
     }
 
     Sampled judge(Sampler.Verdict verdict) {
-        return new Sampled(Optional.of(urgently(() -> sampler.judge(verdict))));
+        return new Sampled(Optional.of(editing(() -> sampler.judge(verdict))));
     }
 
     Measurements.Drawn arena(Video request) {
@@ -267,7 +268,7 @@ final class Review implements AutoCloseable {
     }
 
     Measurements.Drawn saveArena(Measurements.Change change) {
-        return measurements.save(change);
+        return editing(() -> publisher.locked(() -> measurements.save(change)));
     }
 
     List<Trail> trails(Video request) {
@@ -287,7 +288,7 @@ final class Review implements AutoCloseable {
     }
 
     Optional<Estimate> estimate() {
-        return labels.sample().flatMap(Sample::estimate);
+        return sampler.estimate();
     }
 
     /** Keeps both the embeddings and the writing of the labels waiting. */
@@ -295,19 +296,9 @@ final class Review implements AutoCloseable {
         return requests.during(() -> edits.during(work));
     }
 
-    /** Waits while the model's labels are being put in place, which takes the folder's lock. */
+    /** @throws FolderInUse when another writer is still at work at the end of the patience; nothing has changed then */
     private <T> T editing(Supplier<T> edit) {
-        while (true) {
-            boolean learning = learner.isRunning();
-            try {
-                return urgently(edit);
-            } catch (FolderInUse e) {
-                if (!learning) {
-                    throw e;
-                }
-                LockSupport.parkNanos(RETRY.toNanos());
-            }
-        }
+        return FolderInUse.waitingFor(PATIENCE, () -> urgently(edit));
     }
 
     /** Writes the edits that the labels still lack. */

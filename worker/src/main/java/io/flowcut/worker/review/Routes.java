@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.worker.output.FolderInUse;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -126,6 +127,8 @@ final class Routes extends Handler.Abstract {
             return Reply.text(HttpStatus.PRECONDITION_REQUIRED_428, String.valueOf(e.getMessage()));
         } catch (Conflict e) {
             return Reply.text(HttpStatus.CONFLICT_409, String.valueOf(e.getMessage()));
+        } catch (FolderInUse e) {
+            return Reply.text(HttpStatus.LOCKED_423, String.valueOf(e.getMessage()));
         } catch (FlowCutException e) {
             int status = switch (e.type()) {
                 case BAD_INPUT, CONFIG -> HttpStatus.BAD_REQUEST_400;

@@ -15,6 +15,7 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -47,6 +48,7 @@ record VideoCard(
      * @param frame that of its first view
      * @param ends its first and its last mask, by which the page knows it again after an edit
      * @param views the masks that show it best
+     * @param shape a digest of the place and size of all its masks
      */
     record TrackCard(
             int id,
@@ -61,7 +63,8 @@ record VideoCard(
             String look,
             int frame,
             List<End> ends,
-            @JsonIgnore List<TrackMask> views) {}
+            @JsonIgnore List<TrackMask> views,
+            @JsonIgnore String shape) {}
 
     record End(int frame, Place place) {}
 
@@ -109,7 +112,8 @@ record VideoCard(
                     Stream.of(masks.get(0), masks.get(masks.size() - 1))
                             .map(end)
                             .toList(),
-                    views));
+                    views,
+                    shape(masks)));
         }
         LabelledFrames frames = info.labelled();
         List<FrameRange> complete = video.checked().complete();
@@ -124,6 +128,13 @@ record VideoCard(
     private static String look(VideoInfo video, List<TrackMask> views) {
         Sha256 digest = new Sha256().text(video.digest());
         views.forEach(view -> digest.text(view.frame() + " " + view.mask().compressed()));
+        return digest.hex().substring(0, DIGITS);
+    }
+
+    private static String shape(List<TrackMask> masks) {
+        Sha256 digest = new Sha256();
+        masks.forEach(one -> digest.text(one.frame() + " " + one.mask().area()
+                + Arrays.toString(one.mask().boundingBox())));
         return digest.hex().substring(0, DIGITS);
     }
 

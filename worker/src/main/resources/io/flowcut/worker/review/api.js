@@ -51,13 +51,24 @@ export async function download(name, query, file) {
   URL.revokeObjectURL(href);
 }
 
+/** The server has waited in vain for another writer of the output, and has changed nothing. */
+const LOCKED = 423;
+
 /**
+ * Sends a request, and repeats it for as long as another writer is at work in the output.
  * @param {string} name
  * @param {object} body
  */
 export async function post(name, body) {
-  const headers = { "Content-Type": "application/json" };
-  return (await send(`api/${name}`, { method: "POST", headers, body: JSON.stringify(body) })).json();
+  const options = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
+  for (;;) {
+    try {
+      return await (await send(`api/${name}`, options)).json();
+    } catch (error) {
+      if (!(error instanceof Refusal) || error.status !== LOCKED) throw error;
+      tell("Another job is writing to the output. Keep this tab open; your edits are saved when it is done.", true);
+    }
+  }
 }
 
 let toastTimer = 0;
@@ -74,6 +85,9 @@ export function tell(text, failure = false) {
 }
 
 /** @param {unknown} error */
+export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
+
+/** @param {unknown} error */
 export function report(error) {
-  tell(error instanceof Error ? error.message : String(error), true);
+  tell(messageOf(error), true);
 }

@@ -1,5 +1,6 @@
 // The arena of one video as the server has it, and the changes that save it.
-import { get, post } from "./api.js";
+import { Refusal, get, post, report } from "./api.js";
+import { askToSkip } from "./questions.js";
 import { store } from "./store.js";
 
 /** @import { Figure, Kind } from "./figures.js" */
@@ -8,6 +9,7 @@ import { store } from "./store.js";
  * @typedef {{name: string, pixels: number[]}[]} Shapes
  * @typedef {{revision: string, own: boolean, otherSize: string, frameRate: string, scale: string, zones: Shapes, lines: Shapes, regions: Shapes}} Drawn as Measurements.java has it
  * @typedef {{own: boolean, frameRate: string, figures: Figure[]}} State
+ * @typedef {{before: State, after: State}} Step
  */
 
 /** @type {("zones" | "lines" | "regions")[]} */
@@ -15,6 +17,12 @@ const NAMED = ["zones", "lines", "regions"];
 
 /** @param {Figure} figure */
 export const numbersOf = ({ pixels }) => pixels.map((value) => Number(value.toFixed(2))).join(",");
+
+/**
+ * @param {Figure} one
+ * @param {Figure} [other]
+ */
+export const isSame = (one, other) => one.kind === other?.kind && (one.kind === "scale" || one.name === other.name);
 
 /** Fires "change" when it was read or saved. */
 export class Arena extends EventTarget {
@@ -26,9 +34,9 @@ export class Arena extends EventTarget {
   frameRate = "";
   /** The size of the frames that the common arena was drawn on, if this video has another. */
   otherSize = "";
-  /** @type {State[]} */
+  /** @type {Step[]} */
   done = [];
-  /** @type {State[]} */
+  /** @type {Step[]} */
   undone = [];
   #video = { id: "", size: "" };
   #revision = "";
@@ -38,11 +46,17 @@ export class Arena extends EventTarget {
    * @param {string} size of its frames
    */
   open(id, size) {
-    return store.save(async () => {
+    const read = async () => {
       if (id !== this.#video.id) Object.assign(this, { done: [], undone: [], figures: [] });
       this.#video = { id, size };
-      await this.#read();
-    });
+      this.#take(await this.#read());
+    };
+    return store.inTurn(read).catch(report);
+  }
+
+  /** Shows what another tab, another machine or an editor has changed. */
+  refresh() {
+    return store.inTurn(async () => void (await this.#follow())).catch(report);
   }
 
   /**
@@ -64,11 +78,11 @@ export class Arena extends EventTarget {
   }
 
   undo() {
-    return store.save(() => this.#revert(this.done, this.undone));
+    return store.save("Undo", () => this.#revert(this.done, this.undone), { repeatable: false });
   }
 
   redo() {
-    return store.save(() => this.#revert(this.undone, this.done));
+    return store.save("Redo", () => this.#revert(this.undone, this.done), { repeatable: false });
   }
 
   get #state() {
@@ -77,30 +91,41 @@ export class Arena extends EventTarget {
 
   /** @param {() => Partial<State>} next */
   #step(next) {
-    return store.save(async () => {
-      const before = await this.#write({ ...this.#state, own: this.own || Boolean(this.otherSize), ...next() });
-      this.done.push(before);
+    let id = "";
+    return store.save("Changed the arena", async () => {
+      id ||= this.#video.id;
+      if (id !== this.#video.id) throw new Error(`It was drawn on ${id}, which is no longer shown.`);
+      this.done.push(
+        await this.#write(() => ({ ...this.#state, own: this.own || Boolean(this.otherSize), ...next() })),
+      );
       this.undone = [];
     });
   }
 
   /**
-   * @param {State[]} from
-   * @param {State[]} to
+   * @param {Step[]} from
+   * @param {Step[]} to
    */
   async #revert(from, to) {
-    const state = from.at(-1);
-    if (!state) return;
-    to.push(await this.#write(state));
-    from.pop();
+    const step = from.at(-1);
+    if (!step) return;
+    await this.#follow();
+    if (reversed(step, this.#state)) {
+      to.push(await this.#write(() => reversed(step, this.#state) ?? this.#state));
+      from.pop();
+    } else if (await askToSkip("This change cannot be taken back", "A later edit has changed the same shapes.")) {
+      from.pop();
+    }
   }
 
   /**
-   * @param {State} state
-   * @returns {Promise<State>} the one before
+   * Saves a change, and makes it again on the present arena if somebody else has saved first.
+   * @param {() => State} next
+   * @returns {Promise<Step>}
    */
-  async #write({ own, frameRate, figures }) {
+  async #write(next) {
     const before = this.#state;
+    const { own, frameRate, figures } = next();
     const scale = figures.find(({ kind }) => kind === "scale");
     const arena = {
       size: this.#video.size,
@@ -111,18 +136,23 @@ export class Arena extends EventTarget {
     try {
       this.#take(await post("arena", { video: this.#video.id, revision: this.#revision, own, arena }));
     } catch (error) {
-      await this.#read();
+      if (error instanceof Refusal && error.status === 409 && (await this.#follow())) return this.#write(next);
       throw error;
     }
-    return before;
+    return { before, after: this.#state };
   }
 
-  async #read() {
-    /** @type {Drawn} */
-    const drawn = await get("arena", { video: this.#video.id });
-    // Undoing would take back what somebody else has drawn since.
-    if (drawn.revision !== this.#revision) Object.assign(this, { done: [], undone: [] });
-    this.#take(drawn);
+  /** @returns {Promise<Drawn>} */
+  #read() {
+    return get("arena", { video: this.#video.id });
+  }
+
+  /** @returns {Promise<boolean>} whether the file has changed */
+  async #follow() {
+    const drawn = await this.#read();
+    const changed = drawn.revision !== this.#revision;
+    if (changed) this.#take(drawn);
+    return changed;
   }
 
   /** @param {Drawn} drawn */
@@ -138,6 +168,32 @@ export class Arena extends EventTarget {
     this.dispatchEvent(new Event("change"));
   }
 }
+
+/**
+ * An arena without one step, and with all that others have changed since.
+ * @param {Step} step
+ * @param {State} now
+ * @returns {State | undefined} nothing if they have changed the same things
+ */
+function reversed({ before, after }, now) {
+  if (isEqual(now, after)) return before;
+  if (before.own !== after.own || now.own !== after.own) return undefined;
+  const [earlier, later] = [before, after].map(({ figures }) => figures);
+  const added = later.filter((figure) => !earlier.some((one) => isEqual(one, figure)));
+  const taken = earlier.filter((figure) => !later.some((one) => isEqual(one, figure)));
+  const rest = now.figures.filter((figure) => !added.some((one) => isEqual(one, figure)));
+  if (rest.length + added.length !== now.figures.length) return undefined;
+  if (taken.some((figure) => rest.some((one) => isSame(one, figure)))) return undefined;
+  const keepsRate = before.frameRate === after.frameRate;
+  if (!keepsRate && now.frameRate !== after.frameRate) return undefined;
+  return { own: now.own, frameRate: (keepsRate ? now : before).frameRate, figures: [...rest, ...taken] };
+}
+
+/**
+ * @param {object} one
+ * @param {object} other
+ */
+const isEqual = (one, other) => JSON.stringify(one) === JSON.stringify(other);
 
 /**
  * @param {Figure[]} figures

@@ -1,6 +1,6 @@
 // The tools by which a person draws the scale, zones, lines and regions on the frame, and changes them.
 import { element, find } from "../report/dom.js";
-import { numbersOf } from "./arena.js";
+import { isSame, numbersOf } from "./arena.js";
 import { button } from "./controls.js";
 import {
   apart,
@@ -46,12 +46,6 @@ const NAME = { label: "Name", pattern: "\\p{L}[\\p{L}\\p{N}_\\-]*" };
 const NAME_HINT = "A name is one word that begins with a letter.";
 const LENGTH = { label: "Length, with its unit", placeholder: "40 cm", pattern: "[\\d.,e\\-]+ ?\\p{L}.*" };
 const LENGTH_HINT = "For example 40 cm, 12.5 mm or 100 um.";
-
-/**
- * @param {Figure} one
- * @param {Figure} [other]
- */
-const isSame = (one, other) => one.kind === other?.kind && (one.kind === "scale" || one.name === other.name);
 
 export class Drawing {
   #player;
@@ -269,7 +263,7 @@ export class Drawing {
 
   /** @param {Figure[]} figures take the place of the selected one, or are added */
   async #save(figures) {
-    const replaced = this.#selected;
+    const replaced = this.#selected ?? figures.find(({ kind }) => kind === "scale");
     this.#grid = this.#tool = undefined;
     this.#preview(figures);
     const saved = await this.#arena.change((all) =>

@@ -32,7 +32,7 @@ export class Editor {
   #marking = new Marking(
     this.#player,
     () => this.#changed(),
-    async (video, frame) => (video === this.video ? this.#player.goTo(frame) : this.open(video, frame)),
+    (video, frame) => this.#returnTo(video, frame),
   );
   #measuring = new Measuring(this.#player);
   #checklist = new Checklist((suspect) => this.#visit(suspect));
@@ -41,6 +41,7 @@ export class Editor {
   #sample = new Sample(
     this.#player,
     (video, frame, selected) => this.#open(video, frame, selected),
+    () => this.video,
     () => this.#changed(),
   );
   /** @type {OpenVideo | undefined} */
@@ -54,9 +55,14 @@ export class Editor {
   #request = 0;
   #buttons;
   #onSelect;
+  #onEnter;
 
-  /** @param {() => void} onSelect is told that the targets may have changed */
-  constructor(onSelect) {
+  /**
+   * @param {() => void} onSelect is told that the targets may have changed
+   * @param {(mode: Mode) => void} onEnter makes the page show another view
+   */
+  constructor(onSelect, onEnter) {
+    this.#onEnter = onEnter;
     this.#onSelect = onSelect;
     const player = this.#player;
     this.#buttons = {
@@ -74,7 +80,12 @@ export class Editor {
     button("#add", () => this.#clicks.begin(this.#videos.value, "ADD"));
     button("#from", () => this.#mark({ first: player.frame }));
     button("#until", () => this.#mark({ end: player.frame + 1 }));
-    this.#videos.onchange = () => this.open(this.#videos.value);
+    this.#videos.onchange = () => {
+      const chosen = this.#videos.value;
+      // The sample asks about what is shown, so choosing another video leaves it.
+      if (this.#mode === "sample") onEnter("player");
+      void this.open(chosen);
+    };
     player.onFrame = () => {
       this.#clicks.moved();
       this.#showComplete();
@@ -86,7 +97,13 @@ export class Editor {
     };
     player.wheelZooms = true;
     player.canvas.oncontextmenu = () => false;
-    player.onClick = (point, event) => this.#point(point, event.shiftKey || event.button === 2);
+    let clicks = 0;
+    // Pointer events do not count clicks.
+    player.canvas.onmousedown = ({ detail }) => (clicks = detail);
+    player.onClick = (point, event) => {
+      if (clicks < 2 || this.#clicks.isActive) this.#point(point, event.shiftKey || event.button === 2);
+      clicks = 0;
+    };
     store.addEventListener("tracks", () => this.#follow());
     store.addEventListener("status", () => {
       setOptions(this.#videos, videoOptions());
@@ -206,6 +223,17 @@ export class Editor {
     else this.#player.focusSelected();
   }
 
+  /**
+   * Shows the frame in which an object was marked, wherever the person has gone since.
+   * @param {string} video
+   * @param {number} frame
+   */
+  async #returnTo(video, frame) {
+    this.#onEnter("marking");
+    if (video === this.video) this.#player.goTo(frame);
+    else if (!(await this.open(video, frame))) throw new Error(`${video} cannot be shown.`);
+  }
+
   /** @param {Job} job */
   async openJob({ video, frame, saved, track, place }) {
     if (await this.open(video, frame, [saved || track])) this.#player.focus(place);
@@ -278,7 +306,10 @@ export class Editor {
   #follow() {
     setOptions(this.#videos, videoOptions());
     const cards = store.videos.get(this.#videos.value);
-    if (!cards || cards.id !== this.video || cards.revision === this.#video?.revision || find("#editor").hidden) return;
+    if (!cards || find("#editor").hidden) return;
+    // Another run has removed the video that is shown.
+    if (this.video && !store.videos.has(this.video) && this.#mode !== "sample") return void this.open(cards.id);
+    if (cards.id !== this.video || cards.revision === this.#video?.revision) return;
     for (const { id, epoch } of cards.tracks) {
       if (this.#epochs.get(id) !== epoch) this.#player.selected.delete(id);
     }
@@ -366,7 +397,7 @@ export class Editor {
     else if (this.#measuring.isOn) this.#measuring.drawing.click({ x, y });
     else if (this.#clicks.isActive) this.#clicks.click({ x, y, on: !other });
     else if (this.isAdding && !other && !this.#player.trackAt(x, y))
-      void this.#marking.add(this.#videos.value, [{ x, y }]);
+      void this.#marking.add(this.video ?? "", [{ x, y }]);
     else this.#select(this.#player.trackAt(x, y), other);
   }
 
@@ -494,7 +525,7 @@ export class Editor {
     focus.disabled = !selected;
     this.#showComplete();
     if (!this.#clicks.isActive) {
-      this.#player.onBox = this.#isMarking ? (box) => this.#marking.add(this.#videos.value, box) : undefined;
+      this.#player.onBox = this.#isMarking ? (box) => this.#marking.add(this.video ?? "", box) : undefined;
     }
     void this.#measuring.show(this.#mode === "measuring" ? this.#video : undefined);
     this.#pointOut();

@@ -71,9 +71,12 @@ export class Gallery {
     store.addEventListener("tracks", () => this.#update());
   }
 
-  /** The tracks that an action is for: the selected ones, or else the one at the cursor. */
+  /** The tracks that an action is for: the selected ones, or else the one at the cursor if that is on the screen. */
   targets() {
-    return this.#selected.size ? [...this.#selected.values()] : this.#shown.slice(this.#cursor, this.#cursor + 1);
+    if (this.#selected.size) return [...this.#selected.values()];
+    const top = Math.floor(this.#cursor / this.#columns) * this.#rowHeight - this.#grid.scrollTop;
+    const visible = top > -this.#rowHeight && top < this.#grid.clientHeight;
+    return visible ? this.#shown.slice(this.#cursor, this.#cursor + 1) : [];
   }
 
   /** The video that the gallery is filtered by, if any. */

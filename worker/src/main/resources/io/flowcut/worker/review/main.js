@@ -8,6 +8,7 @@ import { Learning } from "./learning.js";
 import { Offer, askName } from "./naming.js";
 import { choose } from "./questions.js";
 import { Queue } from "./queue.js";
+import { showSaving } from "./status.js";
 import { isDone, outcome, store } from "./store.js";
 
 /** @import { Mode } from "./editor.js" */
@@ -17,7 +18,7 @@ import { isDone, outcome, store } from "./store.js";
 const BRIEFLY_TOGETHER = 5;
 
 const gallery = new Gallery(showSelection, openTrack);
-const editor = new Editor(showSelection);
+const editor = new Editor(showSelection, show);
 const offer = new Offer(name);
 /** @type {Gallery | Editor} */
 let view = gallery;
@@ -46,13 +47,13 @@ const needTracks = [
   button("#delete", () => edit({ kind: "delete" }, view.targets(), "Deleted")),
   button("#similar", () => gallery.sortBySimilarity()),
   button("#open", () => openTrack(gallery.targets()[0])),
-  button("#accept-screen", () => {
-    const screen = gallery.onScreen();
-    const open = screen.filter((track) => !track.checked);
-    if (open.length) void edit({ kind: "accept" }, open, "Accepted");
-    if (screen.length) gallery.goBeyond(screen[screen.length - 1]);
-  }),
 ];
+button("#accept-screen", () => {
+  const screen = gallery.onScreen();
+  const open = screen.filter((track) => !track.checked);
+  if (open.length) void edit({ kind: "accept" }, open, "Accepted");
+  if (screen.length) gallery.goBeyond(screen[screen.length - 1]);
+});
 const rename = button("#rename", async () => {
   const tracks = view.targets();
   const given = await askName(tracks.length);
@@ -179,13 +180,8 @@ function showSelection() {
 }
 
 function showStatus() {
-  const { state, saving, away } = store;
-  const problems = [away, ...(state?.problems ?? [])].filter(Boolean);
-  Object.assign(find("#problems"), { textContent: problems.join("\n"), hidden: !problems.length });
-  const saved = state?.pending ? "Saved; updating the labels…" : "All saved, and in the labels";
-  find("#status").textContent = away ? "Not connected" : saving ? "Saving…" : saved;
-  find("#status").className = away ? "away" : saving || state?.pending ? "busy" : "";
-
+  showSaving();
+  const { state } = store;
   if (!state) return;
   document.title = `FlowCut review of ${state.name}`;
   find("#name").textContent = state.name;
@@ -225,7 +221,32 @@ function obey(event) {
   return key === "Escape";
 }
 
-document.addEventListener("keydown", (event) => obey(event) && event.preventDefault());
+/** The keys that go on while they are held. They only move the view. */
+const REPEATING = /^(Arrow.+|Page.+|[-+=])$/;
+/** Whether the page has obeyed the key that is down. */
+let obeyed = false;
+
+document.addEventListener("keydown", (event) => {
+  if (event.repeat && !REPEATING.test(event.key)) {
+    // The key must neither type into the dialog that it has opened, nor answer it, nor press a focused button again.
+    if (obeyed || event.key === "Enter" || event.key === "Escape") event.preventDefault();
+    return;
+  }
+  obeyed = obey(event);
+  if (obeyed) event.preventDefault();
+});
+// The second click of a double click would act on what the first one has brought up, which the person has not seen.
+document.addEventListener(
+  "click",
+  (event) => {
+    const pressed = event.target instanceof Element && event.target.closest("button");
+    if (!pressed || event.detail < 2) return;
+    event.preventDefault();
+    event.stopPropagation();
+    pressed.blur();
+  },
+  { capture: true },
+);
 // After the mouse has used a control, the keys belong to the view again.
 document.addEventListener("click", ({ target, detail }) => {
   if (detail && target instanceof Element && target.closest("button")) target.closest("button")?.blur();
@@ -237,7 +258,8 @@ document.addEventListener(
     target.type !== "text" &&
     target.blur(),
 );
-addEventListener("beforeunload", (event) => store.saving && event.preventDefault());
+// Browsers slow down the timers of a tab in the background.
+document.addEventListener("visibilitychange", () => document.hidden || store.refresh());
 store.addEventListener("status", showStatus);
 store.addEventListener("saved", (event) => {
   const job = /** @type {CustomEvent<Job>} */ (event).detail;

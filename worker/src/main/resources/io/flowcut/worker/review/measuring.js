@@ -6,6 +6,7 @@ import { Arena } from "./arena.js";
 import { button, caption } from "./controls.js";
 import { Drawing } from "./drawing.js";
 import { fillIn } from "./questions.js";
+import { store } from "./store.js";
 
 /** @import { Player, Video } from "../report/player.js" */
 /** @import { Point } from "../report/zoom.js" */
@@ -49,9 +50,12 @@ export class Measuring {
       caption(rate, `Frame rate: ${this.arena.frameRate || "that of the video"}`);
       void this.#measure();
     });
+    store.addEventListener("polled", () => this.isOn && this.arena.refresh());
     for (const table of ["tracks", "positions"]) {
       const node = button(`#download-${table}`, async () => {
         node.disabled = true;
+        // The file must have the waiting edits, and the page must show what the file has.
+        await store.refresh();
         await download("table", { table: table.toUpperCase() }, `${table}.csv`).catch(report);
         node.disabled = false;
       });

@@ -42,6 +42,15 @@ function show(title, parts, choices) {
 export const choose = (title, text, choices) => show(title, [element("p", text)], choices);
 
 /**
+ * Asks what becomes of a step that Undo or Redo has refused.
+ * @param {string} title
+ * @param {string} reason
+ * @returns {Promise<string>} empty if it stays in the history
+ */
+export const askToSkip = (title, reason) =>
+  choose(title, `${reason} You can skip this step to reach the others in the history.`, { "": "Keep it in the history", skip: "Skip it" });
+
+/**
  * Asks for some values.
  * @param {string} title
  * @param {({label: string} & Record<string, string | boolean | undefined>)[]} fields with the properties of their inputs

@@ -1,15 +1,17 @@
 // The random sample: the player shows its tracks and frames one by one, and the verdicts give the estimate.
 import { counted, element, find } from "../report/dom.js";
-import { get, post, report } from "./api.js";
+import { get, post, report, tell } from "./api.js";
 import { button, caption } from "./controls.js";
+import { choose } from "./questions.js";
 import { keyOf, store } from "./store.js";
 
 /** @import { Player } from "../report/player.js" */
 /** @import { Point } from "../report/zoom.js" */
 
 /**
- * @typedef {{judged: number, size: number, next: number, last: number, item: {video: string, number: number} | null}} Part
- * @typedef {{drawn: string, edited: boolean, estimate: string[], tracks: Part, frames: Part}} Shown as Sampler.java has it
+ * @typedef {{video: string, number: number, look: string}} Item
+ * @typedef {{judged: number, size: number, next: number, last: number, outdated: boolean, item: Item | null}} Part
+ * @typedef {{drawn: string, edited: boolean, verdicts: number, estimate: string[], tracks: Part, frames: Part}} Shown as Sampler.java has it
  * @typedef {(video: string, frame: number, selected: number[]) => Promise<boolean>} Open
  */
 
@@ -24,6 +26,7 @@ export class Sample {
   frame = -1;
   #player;
   #open;
+  #video;
   #onChange;
   /** @type {Shown | undefined} */
   #shown;
@@ -36,9 +39,11 @@ export class Sample {
   /**
    * @param {Player} player
    * @param {Open} open shows a video in the player
+   * @param {() => string | undefined} video says which video the player shows
    * @param {() => void} onChange
    */
-  constructor(player, open, onChange) {
+  constructor(player, open, video, onChange) {
+    this.#video = video;
     this.#player = player;
     this.#open = open;
     this.#onChange = onChange;
@@ -49,14 +54,9 @@ export class Sample {
       back: button("#judge-back", () => this.takeBack()),
       tracks: button("#sample-tracks", () => this.#choose("tracks")),
       frames: button("#sample-frames", () => this.#choose("frames")),
-      draw: button("#draw", () => {
-        const { tracks, frames } = this.#shown ?? {};
-        const judged = (tracks?.judged ?? 0) + (frames?.judged ?? 0);
-        if (!judged || confirm(`Discard ${counted(judged, "verdict")}, and draw a new sample?`)) {
-          void this.#request(() => post("draw", {}));
-        }
-      }),
+      draw: button("#draw", () => this.#draw()),
     };
+    store.addEventListener("polled", () => this.#follow().catch(report));
   }
 
   begin() {
@@ -86,11 +86,39 @@ export class Sample {
   /** Takes back the last click, or else the last verdict. */
   takeBack() {
     if (this.missed.pop()) this.#show();
-    else if (this.#shown?.[this.#part].judged) this.#judge(-1);
+    else if (this.#canTakeBack) this.#judge(-1);
+  }
+
+  get #canTakeBack() {
+    return (this.#shown?.[this.#part].last ?? -1) >= 0;
+  }
+
+  /** Shows what other tabs and runs have done to the sample or its labels. */
+  async #follow() {
+    const before = this.#shown;
+    if (!this.isActive || this.#busy) return;
+    /** @type {{sample: Shown | null}} */
+    const answer = await get("sample", {});
+    if (!this.isActive || this.#busy || this.#shown !== before) return;
+    const [now, earlier] = [answer.sample, before].map((shown) => JSON.stringify(shown?.[this.#part].item));
+    if (now !== earlier) return this.#request(async () => answer);
+    this.#shown = answer.sample ?? undefined;
+    this.#show();
+  }
+
+  #draw() {
+    return this.#request(async () => {
+      const stored = await get("sample", {});
+      const verdicts = stored.sample?.verdicts;
+      const choices = { "": "Keep the sample", draw: "Discard it" };
+      const text = `That discards ${counted(verdicts ?? 0, "verdict")} and the estimate.`;
+      return !verdicts || (await choose("Draw a new sample?", text, choices)) ? post("draw", {}) : stored;
+    });
   }
 
   /** @param {"tracks" | "frames"} part */
   #choose(part) {
+    if (this.#busy) return;
     this.#part = part;
     void this.#request(() => get("sample", {}));
   }
@@ -99,9 +127,35 @@ export class Sample {
   #judge(faults) {
     const part = this.#shown?.[this.#part];
     if (!part) return;
+    const { item } = part;
+    if (faults >= 0 && item && !this.#isShown(item)) {
+      tell("This is what the question is about. Please answer again.");
+      if (this.#video() === item.video && this.frame >= 0) this.#player.goTo(this.frame);
+      else void this.#request(() => get("sample", {}));
+      return;
+    }
     const position = faults < 0 ? part.last : part.next;
-    const verdict = { frame: this.#part === "frames", position, number: part.item?.number ?? 0, faults };
-    void this.#request(() => post("judge", verdict).catch((error) => (report(error), get("sample", {}))));
+    const verdict = {
+      frame: this.#part === "frames",
+      position,
+      number: item?.number ?? 0,
+      look: item?.look ?? "",
+      faults,
+    };
+    void this.#request(async () => {
+      let answer;
+      const send = async () => void (answer = await post("judge", verdict));
+      await store.save("A verdict", send, { repeatable: false });
+      void store.refresh();
+      return answer ?? get("sample", {});
+    });
+  }
+
+  /** @param {Item} item */
+  #isShown({ video, number }) {
+    const player = this.#player;
+    if (this.#video() !== video) return false;
+    return this.frame < 0 ? player.selected.has(number) : player.frame === number && player.isCurrent;
   }
 
   /** @param {() => Promise<{sample: Shown | null}>} ask */
@@ -124,16 +178,19 @@ export class Sample {
     }
   }
 
-  /** @param {{video: string, number: number}} item */
+  /** @param {Item} item */
   async #present({ video, number }) {
     const player = this.#player;
     const track = this.frame < 0;
     const frame = track ? (store.tracks.get(keyOf(video, number))?.frame ?? 0) : number;
-    if (!(await this.#open(video, frame, track ? [number] : []))) throw new Error(`${video} cannot be shown.`);
+    const opened = await this.#open(video, frame, track ? [number] : []);
+    if (!this.isActive) return;
     player.focus();
     if (track) player.focusSelected();
     await player.arrived();
-    if (track && this.isActive) player.playSelected();
+    if (!this.isActive) return;
+    if (!opened || !player.isCurrent) throw new Error(`${video} cannot be shown.`);
+    if (track) player.playSelected();
   }
 
   #show() {
@@ -143,9 +200,10 @@ export class Sample {
     find("#sample-tools").hidden = !this.isActive;
     find("#judge-track").hidden = frames || !part?.item;
     find("#judge-frame").hidden = !frames || !part?.item;
-    find("#sample-end").hidden = !part || Boolean(part.item);
+    find("#sample-end").hidden = !part || Boolean(part.item) || part.outdated;
+    find("#sample-outdated").hidden = !part?.outdated;
     buttons.right.disabled = buttons.wrong.disabled = buttons.counted.disabled = this.#busy;
-    buttons.back.disabled = this.#busy || !(this.missed.length || part?.judged);
+    buttons.back.disabled = this.#busy || !(this.missed.length || this.#canTakeBack);
     buttons.tracks.ariaPressed = String(!frames);
     buttons.frames.ariaPressed = String(frames);
     caption(buttons.tracks, `Tracks ${this.#shown?.tracks.judged ?? 0}/${this.#shown?.tracks.size ?? 0}`);
@@ -156,12 +214,12 @@ export class Sample {
     );
     const card = part?.item && store.tracks.get(keyOf(part.item.video, part.item.number));
     const name = card && card.name !== "object" ? `one “${card.name}”` : "one object";
-    find("#track-question").textContent = `Does track ${card?.id} show ${name}, with masks that fit?`;
+    find("#track-question").textContent = `Does track ${part?.item?.number} show ${name}, with masks that fit?`;
     const sentences = this.#shown?.estimate ?? [];
     find("#estimate").replaceChildren(
       ...(sentences.length ? sentences : ["It comes with the first verdict."]).map((text) => element("p", text)),
     );
-    find("#sample-edited").hidden = !this.#shown?.edited;
+    find("#sample-edited").hidden = !this.#shown?.edited || Boolean(part?.outdated);
     this.#onChange();
   }
 }

@@ -1,6 +1,6 @@
 // The tracks as the server has them, and the edits that change them. Requests go one after the other, in the order of the keys pressed.
-import { Refusal, get, post, report, tell } from "./api.js";
-import { choose } from "./questions.js";
+import { Refusal, get, messageOf, post, report, tell } from "./api.js";
+import { askToSkip, choose } from "./questions.js";
 
 /** @import { Place } from "../report/zoom.js" */
 
@@ -55,6 +55,7 @@ import { choose } from "./questions.js";
  *
  * @typedef {{kind: string} & Record<string, string | number | boolean>} Action as Edit.java has it
  * @typedef {{step: number, text: string, videos: string[], round: number}} Step
+ * @typedef {{what: string, why: string, again?: () => Promise<void>}} Failure an edit that was not saved, with its work if another attempt may succeed
  */
 
 /**
@@ -96,7 +97,10 @@ export function progressOf(video) {
 export const isDone = ({ id, tracks, complete }) =>
   complete === 1 && tracks.every((track) => track.checked) && !store.waitingIn(id).length;
 
-/** Fires "tracks" when tracks have changed, "saved" with an object that this page marked, and "status" when anything else has changed. */
+/**
+ * Fires "tracks" when tracks have changed, "saved" with an object that this page marked, and "status" when anything else has changed.
+ * Views with data of their own read it again on "polled".
+ */
 class Store extends EventTarget {
   /** @type {State | undefined} */
   state;
@@ -110,6 +114,16 @@ class Store extends EventTarget {
   undone = [];
   /** Edits that the server has not answered yet. */
   saving = 0;
+  /**
+   * They stay until the person has tried them again or given them up.
+   * @type {Failure[]}
+   */
+  failures = [];
+  /**
+   * The latest edit, while it waits and nothing follows it.
+   * @type {{signature: string, saved: Promise<boolean>} | undefined}
+   */
+  #waiting;
   /** Why the server cannot be asked. */
   away = "";
   /** @type {Promise<unknown>} */
@@ -140,10 +154,16 @@ class Store extends EventTarget {
 
   /** Asks for changes now and then, for as long as the page is open. */
   async watch() {
-    await this.#enqueue(() => this.#poll());
+    await this.refresh();
     const { state } = this;
     const busy = state?.pending || state?.queue.some(isOpen) || state?.learning.state === "RUNNING";
     setTimeout(() => this.watch(), state?.changes.unread ? 300 : busy ? 700 : 2000);
+  }
+
+  /** Asks for changes once. */
+  async refresh() {
+    await this.inTurn(() => this.#poll());
+    if (!this.away) this.dispatchEvent(new Event("polled"));
   }
 
   /**
@@ -163,43 +183,53 @@ class Store extends EventTarget {
    * @returns {Promise<boolean>} whether it was saved
    */
   edit(action, tracks, text, video) {
-    return this.save(async () => {
+    // The page does not show a waiting edit yet, so the person may ask for it again. A second swap would undo the first.
+    const signature = JSON.stringify([action, tracks.map(({ key }) => key), video]);
+    if (this.#waiting?.signature === signature) return this.#waiting.saved;
+    const saved = this.save(text, async () => {
       const videos = [...new Set([...(video ? [video] : []), ...tracks.map((track) => track.video)])];
-      const send = (sent = action) => {
-        const targets = videos.map((id) => ({
-          video: id,
-          revision: this.videos.get(id)?.revision,
-          tracks: tracks.filter((track) => track.video === id).map((track) => this.#present(track).id),
-        }));
-        return post("edit", { edit: { action: sent, targets }, since: this.#version });
-      };
-      /** @type {State} */
-      const state = await send().catch(async (error) => {
-        if (error.status === 428) {
-          // The question is about the first video that has one.
-          if (videos.length > 1)
-            throw new Refusal(400, "Restore corrections of an earlier version one video at a time.");
-          const answer = await choose("Remove these tracks?", error.message, {
-            "": "Keep them",
-            remove: "Remove them",
-          });
-          if (!answer) throw new Refusal(400, "Nothing was restored.");
-          return send({ kind: "restore-confirmed" });
-        }
-        if (error.status !== 409) throw error;
-        // The queue or another tab has changed the video. That is no obstacle if it left these tracks alone.
-        const seen = tracks.map((track) => facts(this.#present(track)));
-        const waiting = this.waitingIn(videos[0]).length;
-        await this.#poll();
-        if (tracks.some((track, i) => facts(this.#present(track)) !== seen[i])) throw error;
-        // An edit without tracks is about all of them, so only the queue may have changed them.
-        if (!tracks.length && this.waitingIn(videos[0]).length >= waiting) throw error;
-        return send();
+      const state = await this.#send(action, tracks, videos).catch(async (error) => {
+        if (error.status !== 428) throw error;
+        // The question is about the first video that has one.
+        if (videos.length > 1) throw new Refusal(400, "Restore corrections of an earlier version one video at a time.");
+        const answer = await choose("Remove these tracks?", error.message, { "": "Keep them", remove: "Remove them" });
+        return answer ? this.#send({ kind: "restore-confirmed" }, tracks, videos) : undefined;
       });
+      if (!state) return tell("Nothing was restored.");
       this.undone = [];
       this.#take(state, videos);
       this.done.push({ step: state.step, text, videos, round: this.#round });
       tell(text);
+    }).finally(() => {
+      if (this.#waiting?.saved === saved) this.#waiting = undefined;
+    });
+    this.#waiting = { signature, saved };
+    return saved;
+  }
+
+  /**
+   * Sends an edit, and sends it again if others have changed its videos but not its tracks.
+   * @param {Action} action
+   * @param {Card[]} tracks
+   * @param {string[]} videos
+   * @returns {Promise<State>}
+   */
+  async #send(action, tracks, videos) {
+    const targets = videos.map((id) => ({
+      video: id,
+      revision: this.videos.get(id)?.revision,
+      tracks: tracks.filter((track) => track.video === id).map((track) => this.#present(track).id),
+    }));
+    return post("edit", { edit: { action, targets }, since: this.#version }).catch(async (error) => {
+      if (error.status !== 409) throw error;
+      const seen = tracks.map((track) => facts(this.#present(track)));
+      const waiting = this.waitingIn(videos[0]).length;
+      await this.#poll();
+      if (targets.every(({ video, revision }) => this.videos.get(video)?.revision === revision)) throw error;
+      if (tracks.some((track, i) => facts(this.#present(track)) !== seen[i])) throw error;
+      // An edit without tracks is about all of them, so only the queue may have changed them.
+      if (!tracks.length && this.waitingIn(videos[0]).length >= waiting) throw error;
+      return this.#send(action, tracks, videos);
     });
   }
 
@@ -219,7 +249,7 @@ class Store extends EventTarget {
    * @param {Card} [track] the one that it mends or takes from, as the person saw it
    */
   mark(request, track) {
-    return this.save(async () => {
+    return this.save("Marked an object", async () => {
       const object = await request();
       if (!object) return;
       if (track) this.#present(track);
@@ -237,7 +267,7 @@ class Store extends EventTarget {
    * @param {boolean} keep whether its masks so far are saved
    */
   stop({ id, video, step }, keep) {
-    return this.save(async () => {
+    return this.save(keep ? "Saved an object of the queue" : "Cancelled an object", async () => {
       await this.#poll();
       const waited = this.waitingIn(video).some((job) => job.id === id);
       const complete = this.videos.get(video)?.complete ?? 0;
@@ -252,18 +282,18 @@ class Store extends EventTarget {
 
   /** @param {boolean} start whether learning starts, once all earlier edits are saved, or is cancelled */
   learn(start) {
-    return this.save(async () => {
-      await post("learn", { start });
+    return this.inTurn(async () => {
+      await post("learn", { start }).catch(report);
       await this.#poll();
     });
   }
 
   undo() {
-    return this.save(() => this.#revert(this.done, this.undone, "Undone"));
+    return this.save("Undo", () => this.#revert(this.done, this.undone, "Undone"), { repeatable: false });
   }
 
   redo() {
-    return this.save(() => this.#revert(this.undone, this.done, "Done again"));
+    return this.save("Redo", () => this.#revert(this.undone, this.done, "Done again"), { repeatable: false });
   }
 
   /**
@@ -274,16 +304,22 @@ class Store extends EventTarget {
   async #revert(from, to, word) {
     const last = from.at(-1);
     if (!last) return;
-    /** @type {State} */
-    const state = await post("undo", { step: last.step, since: this.#version }).catch((error) => {
+    // What others have done must not be taken for the effect of this step.
+    await this.#poll();
+    /** @type {State | undefined} */
+    const state = await post("undo", { step: last.step, since: this.#version }).catch(async (error) => {
       if (error.status !== 409) throw error;
-      // Somebody else's edit or a model's tracks came after it, so it can never be undone.
-      from.pop();
-      if (last.round === this.#round && this.state?.learning.state !== "RUNNING") throw error;
-      throw new Error(
-        `“${last.text}” cannot be undone, because the model has labelled the videos since. Correct the track, and learn again.`,
-      );
+      await this.#poll();
+      if (last.round !== this.#round) {
+        from.pop();
+        return report(
+          `“${last.text}” cannot be undone, because the model has labelled the videos since. Correct the track, and learn again.`,
+        );
+      }
+      if (await askToSkip(`Not ${word.toLowerCase()}: ${last.text}`, error.message)) from.pop();
+      return undefined;
     });
+    if (!state) return;
     from.pop();
     to.push({ ...last, step: state.step });
     this.#marked.delete(last.step);
@@ -293,19 +329,24 @@ class Store extends EventTarget {
   }
 
   /**
-   * Does something in its turn, and reports its failure.
+   * Saves something in its turn, or else adds it to the failures.
+   * @param {string} what names the edit
    * @param {() => Promise<void>} work
+   * @param {{repeatable?: boolean}} options whether the work still means the same after further edits
    * @returns {Promise<boolean>} whether it succeeded
    */
-  async save(work) {
+  async save(what, work, { repeatable = true } = {}) {
+    this.#waiting = undefined;
     this.saving++;
     this.dispatchEvent(new Event("status"));
     try {
-      await this.#enqueue(work);
+      await this.inTurn(work);
       return true;
     } catch (error) {
-      await this.#enqueue(() => this.#poll());
+      const passing = error instanceof Refusal && (error.status === 0 || error.status >= 500);
+      this.failures.push({ what, why: messageOf(error), again: repeatable && passing ? work : undefined });
       report(error);
+      await this.inTurn(() => this.#poll());
       return false;
     } finally {
       this.saving--;
@@ -313,8 +354,23 @@ class Store extends EventTarget {
     }
   }
 
-  /** @param {() => Promise<void>} work */
-  #enqueue(work) {
+  /** Makes another attempt at the failures for which that may succeed. */
+  tryAgain() {
+    const { failures } = this;
+    this.failures = failures.filter(({ again }) => !again);
+    for (const { what, again } of failures) if (again) void this.save(what, again);
+  }
+
+  dismissFailures() {
+    this.failures = [];
+    this.dispatchEvent(new Event("status"));
+  }
+
+  /**
+   * Runs some work after all earlier requests.
+   * @param {() => Promise<void>} work
+   */
+  inTurn(work) {
     const result = this.#queue.then(work);
     this.#queue = Promise.allSettled([result]);
     return result;
@@ -332,7 +388,7 @@ class Store extends EventTarget {
       const learning = this.state?.learning.state === "RUNNING" || this.state?.changes.unread;
       if (this.#take(state, []) && !learning) tell("Some tracks were changed in another tab or by another run.");
     } catch (error) {
-      this.away = error instanceof Error ? error.message : String(error);
+      this.away = messageOf(error);
     }
     this.dispatchEvent(new Event("status"));
   }

@@ -136,7 +136,7 @@ public class RunTrackingTest {
     void theEstimateOfAReviewGoesToTheRunOfItsLabelsOnce() {
         RunTracking tracking = new RunTracking(Map.of());
         finish(tracking, out, SUMMARY);
-        Estimate estimate = new Estimate("2026-01-02", Estimate.Share.of(9, 10), null);
+        Estimate estimate = new Estimate("2026-01-02", Estimate.Share.of(9, 10), null, null);
         for (int review = 0; review < 2; review++) {
             assertThat(tracking.record(Location.of(out), StorageConfig.DEFAULT, estimate))
                     .isEmpty();

@@ -9,11 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.function.FailableRunnable;
 import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -95,6 +97,48 @@ final class Browser implements AutoCloseable {
     void click(String selector) throws Exception {
         await(selector, "");
         driver.findElement(By.cssSelector(selector)).click();
+    }
+
+    /** Clicks twice as a slow hand does, so the page has answered the first click before the second comes. */
+    void doubleClick(String selector, FailableRunnable<Exception> between) throws Exception {
+        await(selector, "");
+        List<?> middle = (List<?>) run("""
+                const { x, y, width, height } = document.querySelector(arguments[0]).getBoundingClientRect();
+                return [x + width / 2, y + height / 2]""", selector);
+        clickAt(middle, 1);
+        between.run();
+        clickAt(middle, 2);
+    }
+
+    private void clickAt(List<?> point, int count) {
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            driver.executeCdpCommand(
+                    "Input.dispatchMouseEvent",
+                    Map.of("type", type, "x", point.get(0), "y", point.get(1), "button", "left", "clickCount", count));
+        }
+    }
+
+    /** Holds the key of a letter until it has repeated a few times. */
+    void hold(String letter) {
+        for (int i = 0; i < 4; i++) {
+            driver.executeCdpCommand(
+                    "Input.dispatchKeyEvent",
+                    Map.of("type", "keyDown", "key", letter, "text", letter, "autoRepeat", i > 0));
+        }
+        driver.executeCdpCommand("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", letter));
+    }
+
+    /** Opens a page in a second tab, works there, closes it and comes back. */
+    void inAnotherTab(URI address, FailableRunnable<Exception> work) throws Exception {
+        String first = driver.getWindowHandle();
+        driver.switchTo().newWindow(WindowType.TAB);
+        try {
+            open(address);
+            work.run();
+        } finally {
+            driver.close();
+            driver.switchTo().window(first);
+        }
     }
 
     /** Clicks the button or option whose text begins with some words, once it is shown and enabled. */

@@ -23,7 +23,6 @@ import io.flowcut.activities.training.input.DatasetClips;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.endtoend.Outputs;
-import io.flowcut.worker.output.FolderLock;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.OutputWriter;
 import io.flowcut.worker.output.Revision;
@@ -175,10 +174,7 @@ class ReviewServerTest {
             review.edit(new Edit.Complete(0, 2, false), SECOND);
             Reviewed.await(
                     "all tracks", () -> review.state().at("/changes/unread").asInt() == 0);
-            int track = json(review.post("draw", "{}"))
-                    .at("/sample/tracks/item/number")
-                    .asInt();
-            json(review.post("judge", new Sampler.Verdict(false, 0, track, 0)));
+            json(review.judge(json(review.post("draw", "{}")), false, 0));
         }
         succeed(export.toArray(String[]::new));
         JsonNode exported = Labels.json(Path.of(coco));
@@ -257,9 +253,9 @@ class ReviewServerTest {
     }
 
     @Test
-    void aTabThatMissedAnEditSavesNothingAndCannotUndoOverIt() throws Exception {
+    void aTabThatMissedAnEditSavesNothingAndCannotUndoOverItsTrack() throws Exception {
         try (Reviewed review = serve()) {
-            long earlier = review.edit(new Edit.Accept(), FIRST, 2);
+            long earlier = review.edit(new Edit.Accept(), FIRST, 1);
             Edit.Target stale = review.target(FIRST, 1);
             review.edit(new Edit.Name("car"), FIRST, 1);
 
@@ -271,25 +267,6 @@ class ReviewServerTest {
             assertThat(review.video(FIRST).get("tracks")).hasSize(2);
             assertThat(review.video(SECOND).get("tracks")).hasSize(2);
         }
-    }
-
-    @Test
-    void aSecondServerWaitsForTheFolderAndThenSeesWhatTheFirstSaved() throws Exception {
-        try (Reviewed second = serve()) {
-            Edit.Target stale = second.target(FIRST, 1);
-            FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
-            try (Storage storage = Output.openStorage(config, out.toString());
-                    FolderLock run = new Output(config, out.toString(), storage).lock()) {
-                assertThat(second.send(new Edit.Delete(), stale).body()).contains("another run is at work");
-            }
-            try (Reviewed first = serve()) {
-                first.edit(new Edit.Name("car"), FIRST, 1);
-            }
-            assertThat(second.send(new Edit.Delete(), stale).statusCode()).isEqualTo(409);
-            second.edit(new Edit.Delete(), FIRST, 2);
-        }
-        assertThat(tracks(annotations, FIRST)).containsOnlyKeys(1);
-        assertThat(annotations).content().contains("\"car\"");
     }
 
     @Test

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.endtoend.Outputs;
+import io.flowcut.worker.output.Output;
+import io.flowcut.worker.output.OutputWriter;
 import io.flowcut.worker.request.RequestPipeline;
 import io.flowcut.worker.service.StandardPipeline;
 import java.io.IOException;
@@ -28,6 +32,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.function.FailableRunnable;
 
 /** An output folder under review, and requests as its page makes them. */
 final class Reviewed implements AutoCloseable {
@@ -86,6 +91,15 @@ final class Reviewed implements AutoCloseable {
                 "--out",
                 out.toString());
         return out;
+    }
+
+    /** Runs some work while another writer has its turn in an output, as a job or an import has during its commit. */
+    static void duringACommit(String out, List<String> settings, FailableRunnable<Exception> work) throws Exception {
+        FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), settings);
+        try (Storage storage = Output.openStorage(config, out);
+                OutputWriter turn = new Output(config, out, storage).write(PATIENCE)) {
+            work.run();
+        }
     }
 
     static Outputs.Run succeed(String... arguments) {
@@ -198,6 +212,24 @@ final class Reviewed implements AutoCloseable {
 
     HttpResponse<String> undo(long step) throws Exception {
         return post("undo", new Review.Undo(step, 0));
+    }
+
+    /** Answers the question of a sample, as an answer of the server has it. */
+    HttpResponse<String> judge(JsonNode answer, boolean frame, int faults) throws Exception {
+        JsonNode part = answer.at(frame ? "/sample/frames" : "/sample/tracks");
+        JsonNode item = part.get("item");
+        return post(
+                "judge",
+                new Sampler.Verdict(
+                        frame,
+                        part.get("next").asInt(),
+                        item.path("number").asInt(),
+                        item.path("look").asText(),
+                        faults));
+    }
+
+    void awaitTracks() throws Exception {
+        await("all tracks", () -> state().at("/changes/unread").asInt() == 0);
     }
 
     void awaitLabels() throws Exception {

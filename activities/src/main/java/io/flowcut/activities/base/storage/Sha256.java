@@ -106,4 +106,13 @@ public final class Sha256 {
     public String hex() {
         return finish(digest);
     }
+
+    /** The digest of what was added so far. More can be added afterwards. */
+    public String hexSoFar() {
+        try {
+            return finish((MessageDigest) digest.clone());
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("the platform's SHA-256 cannot be copied", e);
+        }
+    }
 }

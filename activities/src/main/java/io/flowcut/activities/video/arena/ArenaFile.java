@@ -139,12 +139,23 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
         return new FlowCutException(ErrorType.BAD_INPUT, file + ": " + cause, thrown);
     }
 
+    /** Writes a file, and keeps the comments that it has. */
     public void write(FileSystem files, Location file) {
+        write(files, file, file);
+    }
+
+    /** Writes a file that will replace an earlier one, with the comments of that one. */
+    public void write(FileSystem files, Location file, Location earlier) {
         List<@Nullable WrittenVideo> entries = new ArrayList<>();
         videos.forEach(video -> entries.add(new WrittenVideo(video.name, video.sha256, video.arena.written())));
         Written written = new Written(all.written(), entries);
-        files.write(
-                file, out -> out.write((HEADING + YAML.writeValueAsString(written)).getBytes(StandardCharsets.UTF_8)));
+        String commented = files.read(earlier)
+                .map(content -> TextFile.text(earlier.toString(), content).replace(HEADING, ""))
+                .orElse("");
+        files.write(file, out -> {
+            String text = HEADING + YamlComments.copy(commented, YAML.writeValueAsString(written));
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        });
     }
 
     /** @param digest of the video's content; empty where that is not known */
