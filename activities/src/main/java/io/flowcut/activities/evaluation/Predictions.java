@@ -1,6 +1,7 @@
 package io.flowcut.activities.evaluation;
 
 import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
@@ -12,6 +13,7 @@ import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.output.LayeredMasks;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.output.packed.FrameRow;
 import io.flowcut.activities.output.packed.PackedFolder;
@@ -39,6 +41,7 @@ public final class Predictions implements AutoCloseable {
 
     /** The YouTube-VIS file of a path. */
     public Path annotations(Path given) {
+        requireSupported(given);
         Optional<PackedFolder> packed = DatasetFinder.packed(given);
         if (packed.isEmpty()) {
             return given;
@@ -53,15 +56,21 @@ public final class Predictions implements AutoCloseable {
 
     /** The folder with a folder of PNGs for each of these clips that was labelled. */
     public Path masks(Path given, List<Clip> clips) {
+        requireSupported(given);
         Set<String> names = clips.stream().map(Clip::name).collect(Collectors.toSet());
         return packed(given).map(output -> unpack(output, names)).orElse(given);
     }
 
     /** The folder of PNGs of one video. In a packed output too, that is called {@code OUT/masks/VIDEO}. */
     public Path masksOfVideo(Path given) {
+        requireSupported(given);
         String name = Location.of(given).name();
         Optional<PackedFolder> packed = Files.exists(given) ? Optional.empty() : packed(given.resolve(".."));
         return packed.map(output -> unpack(output, Set.of(name)).resolve(name)).orElse(given);
+    }
+
+    private static void requireSupported(Path given) {
+        OutputFormat.requireSupportedAround(DiskFiles.FAST, Location.of(given));
     }
 
     /** The packed output that a path names, as {@code OUT} or as {@code OUT/masks}. */

@@ -16,6 +16,8 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Parses the run.json and the manifest of an output. Callers always get the current format: {@link OutputUpgrade} converts an older one, and a newer one is
@@ -32,6 +34,9 @@ public final class OutputFormat {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
 
+    private static final Set<String> LABELS =
+            Set.of(OutputNames.ANNOTATIONS, OutputNames.SEGMENTS, OutputNames.PACKED, OutputNames.MASKS);
+
     private OutputFormat() {}
 
     /**
@@ -43,11 +48,21 @@ public final class OutputFormat {
         Location file = folder.resolve(OutputNames.SUMMARY);
         files.open(file).ifPresent(opened -> {
             try (InputStream in = opened) {
-                requireSupported(file, versionIn(in));
+                refuseNewer(file, versionIn(in));
             } catch (IOException e) {
                 throw FlowCutException.storage(file, "cannot be read: " + e.getMessage(), e);
             }
         });
+    }
+
+    /** Like {@link #requireSupported}, for labels that may be an output, one of its label files, its masks, or the masks of one of its videos. */
+    public static void requireSupportedAround(FileSystem files, Location labels) {
+        if (files.isFolder(labels)) {
+            requireSupported(files, labels);
+        }
+        Stream.of(labels, labels.parent())
+                .filter(part -> LABELS.contains(part.name()))
+                .forEach(part -> requireSupported(files, part.parent()));
     }
 
     /** Returns 0 for a file that states no version. Whether that file is damaged or foreign is left to the code that reads it. */
@@ -67,7 +82,7 @@ public final class OutputFormat {
         }
     }
 
-    private static void requireSupported(Object source, int version) {
+    private static void refuseNewer(Object source, int version) {
         if (version > CURRENT) {
             throw FlowCutException.badInput(
                     source,
@@ -97,7 +112,7 @@ public final class OutputFormat {
                     summary.set(field, readVideos(parser, isOld(summary), videoType, maxVideos));
                 } else {
                     summary.set(field, parser.readValueAsTree());
-                    requireSupported(source, summary.path(VERSION).asInt());
+                    refuseNewer(source, summary.path(VERSION).asInt());
                 }
             }
             if (isOld(summary)) {
@@ -128,7 +143,7 @@ public final class OutputFormat {
 
     /** @throws FlowCutException of type BadInput when the format is newer */
     static OutputManifest readManifest(ObjectNode manifest, Object source) throws JsonProcessingException {
-        requireSupported(source, manifest.path(VERSION).asInt());
+        refuseNewer(source, manifest.path(VERSION).asInt());
         if (isOld(manifest)) {
             OutputUpgrade.manifest(manifest);
         }

@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.KeptInputs;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.output.Output;
@@ -74,6 +75,9 @@ final class GcCommand extends BaseCommand {
                 || Location.of(ownStore).path().filter(Files::notExists).isEmpty();
         require(found, out + ": there is no artifact store in this folder");
         try (Storage storage = new Storage(settings.options(ownStore))) {
+            if (!out.isEmpty()) {
+                OutputFormat.requireSupported(storage.files(), Location.of(out));
+            }
             collect(new Garbage(storage.artifacts()));
         }
     }

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.collection.OutputSnapshot;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.output.Output;
@@ -32,6 +33,7 @@ public final class PendingCorrections {
     public static int finish(Supplier<FlowCutConfig> settings, String out, Consumer<String> notes) {
         Location root = Location.of(out);
         if (root.path().filter(PendingCorrections::isSettled).isPresent()) {
+            OutputFormat.requireSupportedAround(DiskFiles.FAST, root);
             return 0;
         }
         FlowCutConfig config = settings.get();
@@ -71,7 +73,7 @@ public final class PendingCorrections {
         return OutputSnapshot.lacksCorrections(files, output.root()) || overlooks(files, output.root());
     }
 
-    /** Whether run.json calls frames complete for which objects wait. It may be older than they are, or of an earlier release. */
+    /** Whether run.json calls frames complete for which objects wait. It may have been written before they were marked. */
     private static boolean overlooks(FileSystem files, Location root) {
         WaitingObjects waiting = new WaitingObjects(files, root);
         return waiting.count() > 0

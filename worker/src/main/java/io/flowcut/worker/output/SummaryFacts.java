@@ -4,6 +4,7 @@ import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.video.input.LeftOutFiles;
+import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
@@ -13,7 +14,7 @@ import java.util.List;
 /**
  * What run.json says of the last job beyond its labels.
  *
- * @param config the settings of the job, beside those of the process that writes the file
+ * @param config the settings of the job, beside those of the process that published it
  * @param promptsPath {@code prompts.path} as an absolute path
  * @param duplicateRows the rows of its lists that repeat an earlier one
  * @param leftOut what the search of its inputs has left out
@@ -54,7 +55,7 @@ public record SummaryFacts(
         StoredSummary run = labels.summary();
         return new SummaryFacts(
                 run.name(),
-                output.settingsOf(labels),
+                ConfigLoader.ofRun(run.config().sections()),
                 run.labelledBy(),
                 run.promptsPath(),
                 run.duplicateRows(),

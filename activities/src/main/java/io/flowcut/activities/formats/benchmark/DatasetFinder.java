@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.SafeNames;
 import io.flowcut.activities.output.packed.PackedFolder;
 import java.io.IOException;
@@ -93,6 +94,7 @@ public final class DatasetFinder {
     /** @param set the split of a dataset that has several, such as val; empty for the usual one */
     public static LabelledDataset open(Path path, Optional<String> set) {
         Path found = existing(path).toAbsolutePath().normalize();
+        OutputFormat.requireSupportedAround(DiskFiles.FAST, Location.of(found));
         Optional<PackedFolder> packed = packed(found);
         if (packed.isPresent()) {
             return new PackedDataset(packed.get());

@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.PackedDataset;
+import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.input.MaskNames;
 import io.flowcut.activities.video.input.NaturalOrder;
@@ -66,6 +67,7 @@ public final class LabelFolder implements AutoCloseable {
         fetched = new FetchedFiles(storage, progress);
         FileSystem.Entry named =
                 storage.files().stat(labels).orElseThrow(() -> badInput(labels, "no such file or folder"));
+        OutputFormat.requireSupportedAround(storage.files(), labels);
         boolean yaml = !named.folder() && labels.name().matches("(?is).*\\.ya?ml");
         root = yaml ? labels.parent() : labels;
         // An output of FlowCut's has the same labels in several formats.
