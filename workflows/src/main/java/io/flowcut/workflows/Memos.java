@@ -12,10 +12,10 @@ public final class Memos {
     /** A digest of the state that the job's input files had when it was submitted. */
     public static final String INPUTS = "inputs";
 
-    /** A digest of the state of the models that its settings name by their places. It stands apart, since earlier releases compare {@link #INPUTS}. */
+    /** A digest of the state of the models that its settings name by their places. */
     public static final String MODELS = "models";
 
-    /** A digest of the state of the inputs of a self-training, which earlier releases left out of {@link #INPUTS}. */
+    /** A digest of the state of the inputs of a self-training. */
     public static final String SOURCES = "sources";
 
     /** How often a job has begun again, because stored objects were lost. */

@@ -99,7 +99,9 @@ record RestoredVideos(ArtifactStore store, LabelReadBack labels, String namedBy)
                 Optional.of(footage),
                 0,
                 video.fixedCamera(),
-                video.doubts());
+                video.doubts(),
+                Optional.empty(),
+                Map.of());
     }
 
     private VideoSource source(SourceVideo video, Footage footage, VideoOrigin told) {

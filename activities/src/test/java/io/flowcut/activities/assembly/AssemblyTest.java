@@ -38,8 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AssemblyTest {
-    private static final AssemblyConfig CONFIG = new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0.25, 0, "");
-    private static final AssemblyConfig NO_VAL = new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0, 0, "");
+    private static final AssemblyConfig CONFIG =
+            new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0.25, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false);
+    private static final AssemblyConfig NO_VAL =
+            new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false);
     private static final StepProgress PROGRESS = new FakeProgress(1);
 
     @TempDir
@@ -85,7 +87,9 @@ class AssemblyTest {
                 .segment("v", 4, 5, 0.9, square(0), square(1))
                 .segment("v", 5, 9, 0.35, square(9), square(9))
                 .write();
-        SegmentSelection selection = select(labels, new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0, ""));
+        SegmentSelection selection = select(
+                labels,
+                new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false));
         // The 5x5 square has an IoU of 25/64; the last segment stands right on every bound but that of the IoU.
         assertThat(selection.dropped()).isEqualTo(new Dropped(1, 1, 1, 1, 3, 1, 0));
         assertThat(selection.warnings()).isEmpty();
@@ -108,7 +112,10 @@ class AssemblyTest {
                 .track("v", 0.9, 3, square(0))
                 .track("v", 1, 3, square(20, 1))
                 .write();
-        AssemblyResult result = assemble("out", new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0, ""), labels);
+        AssemblyResult result = assemble(
+                "out",
+                new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false),
+                labels);
         assertThat(segments("out")).containsExactly("[3,3] 2");
         assertThat(json("out", "train.json").at("/videos/0/file_names/1").asText())
                 .isEqualTo("v/3.jpg");
@@ -180,7 +187,10 @@ class AssemblyTest {
                 .track("v", 0.2, 0, square(10))
                 .track("v", 0.9, 2, square(20, 1))
                 .write();
-        AssemblyResult result = assemble("out", new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0, ""), labels);
+        AssemblyResult result = assemble(
+                "out",
+                new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false),
+                labels);
         assertThat(segments("out")).containsExactly("[2,4] 1");
         assertThat(result.dropped().objects()).isEqualTo(new LeftOut(1, 1, 3, 2, 0, 0));
         assertThat(folder.resolve("out/README.md"))
@@ -271,7 +281,10 @@ class AssemblyTest {
                 .segment("v", 0, 1, 0.9, halves.whole, halves.half)
                 .write();
         assertThat(select(labels, CONFIG).dropped().iou()).isEqualTo(1);
-        assertThat(select(labels, new AssemblyConfig(4, 0.49, 0, 0, 0, 0, 0, ""))
+        assertThat(select(
+                                labels,
+                                new AssemblyConfig(
+                                        4, 0.49, 0, 0, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false))
                         .dropped()
                         .iou())
                 .isZero();
@@ -308,7 +321,8 @@ class AssemblyTest {
         assertThat(Files.readAllLines(folder.resolve("out/videos.jsonl"))).hasSize(8);
         assertThat(Files.readAllBytes(folder.resolve("out/train.json")))
                 .isEqualTo(Files.readAllBytes(folder.resolve("again/train.json")));
-        AssemblyConfig otherSeed = new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0.25, 7, "");
+        AssemblyConfig otherSeed = new AssemblyConfig(
+                4, 0.5, 0.35, 0.0005, 0, 0.25, 7, "", /* confirm= */ false, "", /* pairsOnly= */ false);
         assertThat(assemble("other", otherSeed, a, b).digest()).isNotEqualTo(result.digest());
         JsonNode described = json("out", "dataset.json");
         assertThat(described.get("digest").asText()).isEqualTo(result.digest());
@@ -376,7 +390,8 @@ class AssemblyTest {
         for (int i = 0; i < 12; i++) {
             output.segment("v", i, i + 1, 0.9, square(i), square(i + 1));
         }
-        AssemblyConfig limited = new AssemblyConfig(4, 0.5, 0, 0, 3, 0, 0, "");
+        AssemblyConfig limited =
+                new AssemblyConfig(4, 0.5, 0, 0, 3, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false);
         String labels = output.write();
         assertThat(starts("out", limited, labels)).containsExactly(3, 7, 11);
         Dropped dropped = assemble("again", limited, labels).dropped();
@@ -392,7 +407,8 @@ class AssemblyTest {
             output.segment("v", i, i + 1, i == 4 || i == 5 ? 1 : 0.5, square(i), square(i + 1));
         }
         other.segment("v", 4, 5, 0.9, square(0), square(0));
-        AssemblyConfig limited = new AssemblyConfig(4, 0.5, 0, 0, 3, 0, 0, "");
+        AssemblyConfig limited =
+                new AssemblyConfig(4, 0.5, 0, 0, 3, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false);
         String labels = output.write();
         assertThat(starts("out", limited, labels)).containsExactly(4, 5, 11);
         AssemblyResult both = assemble("both", limited, labels, other.write());
@@ -420,7 +436,11 @@ class AssemblyTest {
                 .write();
         assemble("out", NO_VAL, a);
         byte[] before = Files.readAllBytes(folder.resolve("out/train.json"));
-        assertThatThrownBy(() -> assemble("out", new AssemblyConfig(4, 0.5, 0.9, 0.0005, 0, 0, 0, ""), a))
+        assertThatThrownBy(() -> assemble(
+                        "out",
+                        new AssemblyConfig(
+                                4, 0.5, 0.9, 0.0005, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false),
+                        a))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining("no segment passed the filters");
         assertThat(Files.readAllBytes(folder.resolve("out/train.json"))).isEqualTo(before);
@@ -490,7 +510,12 @@ class AssemblyTest {
                 .segment("v", 0, 1, 0.5, square(25), square(25))
                 .write();
 
-        AssemblyResult result = assemble("out", new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0.5, 0, ""), left, right);
+        AssemblyResult result = assemble(
+                "out",
+                new AssemblyConfig(
+                        4, 0.5, 0.35, 0.0005, 0, 0.5, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false),
+                left,
+                right);
 
         assertThat(List.of(result.train().segments(), result.val().segments())).containsExactlyInAnyOrder(2L, 0L);
         List<JsonNode> videos = new JsonMapper()

@@ -83,7 +83,11 @@ final class LabelOutput {
                                 false,
                                 0,
                                 0,
-                                Footage.FROM_FILE)));
+                                Footage.FROM_FILE,
+                                List.of(),
+                                List.of(),
+                                "",
+                                /* sharesSide= */ false)));
         return this;
     }
 

@@ -183,7 +183,10 @@ class DoubtFinderTest {
     @Test
     void whatAPersonHasPromptedIsNotDoubted() {
         config = Settings.with(
-                config, Map.of("prompts", new PromptsConfig("gt.txt", "auto", "", false, Optional.empty())));
+                config,
+                Map.of(
+                        "prompts",
+                        new PromptsConfig("gt.txt", "auto", "", false, Optional.empty(), "", 0, /* learn= */ false)));
         assertThat(causes(track(20, 25, DoubtFinderTest::walker))).isEmpty();
     }
 

@@ -33,7 +33,11 @@ class PlannerTest {
             String flow, String features, boolean forwardOnly, boolean refined, @TempDir Path cache) {
         PipelineConfig config = Settings.with(
                 PipelineConfig.DEFAULT,
-                Map.of("flow", new FlowConfig(flow, 1, 432), "features", new FeaturesConfig(features, "auto")));
+                Map.of(
+                        "flow",
+                        new FlowConfig(flow, 1, 432),
+                        "features",
+                        new FeaturesConfig(features, "auto", /* flowImage= */ false)));
         try (ModelRuntime runtime = new ModelRuntime(TinyModels.create(cache), "cpu", 1);
                 Storage storage = new LocalStorage(new MemoryStore())) {
             VideoKeys keys = VideoWork.of(

@@ -24,7 +24,8 @@ class RemedyTest {
 
     @Test
     void whatIsInUseIsNoAdvice() {
-        PipelineConfig best = Settings.with(PipelineConfig.DEFAULT, Map.of("outline", new OutlineConfig("sam")));
+        PipelineConfig best = Settings.with(
+                PipelineConfig.DEFAULT, Map.of("outline", new OutlineConfig("sam", /* fullQuality= */ false)));
         PipelineConfig counted = PipelineConfig.DEFAULT.with(Settings.with(FixedConfig.DEFAULT, Map.of("count", 2)));
 
         assertThat(untried(PipelineConfig.DEFAULT, Remedy.SAM, Remedy.DETECTOR, Remedy.PROMPTS))

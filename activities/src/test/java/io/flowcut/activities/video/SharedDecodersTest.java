@@ -70,7 +70,8 @@ class SharedDecodersTest {
         Path file = Golden.shared().resolve("data/counted/Videos/mouse-field.mp4");
         VideoSource source = new VideoSource("clip", file.toUri().toString(), Optional.empty());
         video = new VideoProber(storage)
-                .probe(source.with(new FootageConfig("", "10f", 0, "", "", true, true, false, true, false)));
+                .probe(source.with(
+                        new FootageConfig("", "10f", 0, "", "", true, true, false, true, false, 0, 0, false)));
         try (FrameSource fromStart = VideoIndex.open(video, storage);
                 FrameSource seeking = VideoIndex.open(video, storage)) {
             fromStart.read(0);
@@ -162,7 +163,8 @@ class SharedDecodersTest {
         film(25);
         VideoInfo view = new VideoProber(storage)
                 .probe(video.source()
-                        .with(new FootageConfig("", "", 0, "10,20,50,40", "", true, true, false, true, false)))
+                        .with(new FootageConfig(
+                                "", "", 0, "10,20,50,40", "", true, true, false, true, false, 0, 0, false)))
                 .view();
         try (FrameSource frames = VideoIndex.open(view, storage)) {
             assertThat(frames.green(3).width()).isLessThan(video.width());

@@ -19,7 +19,6 @@ import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.upgrade.AddedFields;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
@@ -94,9 +93,7 @@ class TiffStackTest {
         assertThat(video.warnings()).allMatch(warning -> warning.contains("is small"));
         assertThat(video.footage().frameInterval() + video.footage().pixelSize())
                 .isZero();
-        assertThat(AddedFields.inUse(video.source()))
-                .as("left to newer workers")
-                .isTrue();
+        assertThat(video.source().choice().orElseThrow().stack()).isTrue();
     }
 
     @ParameterizedTest

@@ -203,7 +203,8 @@ class DrainTest {
                             Optional.empty(),
                             0,
                             Optional.empty(),
-                            Optional.empty()));
+                            Optional.empty(),
+                            0));
             steps.begun.await();
 
             assertThat(worker.idleFor(Duration.ZERO)).isFalse();

@@ -54,34 +54,11 @@ public record AssemblyConfig(
         @Added
         boolean pairsOnly)
         implements Strict {
-    public static final AssemblyConfig DEFAULT = new AssemblyConfig(4, 0.5, 0.35, 0.00002, 0, 0.1, 0, "");
+    public static final AssemblyConfig DEFAULT =
+            new AssemblyConfig(4, 0.5, 0.35, 0.00002, 0, 0.1, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false);
 
     public AssemblyConfig {
         format = format == null ? "" : format;
         copy = copy == null ? "" : copy;
-    }
-
-    /** For a dataset of all pseudo-labels. */
-    public AssemblyConfig(
-            int maxGap,
-            double minIou,
-            double minScore,
-            double minArea,
-            int maxSegments,
-            double valShare,
-            int seed,
-            String format) {
-        this(
-                maxGap,
-                minIou,
-                minScore,
-                minArea,
-                maxSegments,
-                valShare,
-                seed,
-                format,
-                /* confirm= */ false,
-                "",
-                /* pairsOnly= */ false);
     }
 }

@@ -99,8 +99,8 @@ public record ClassesConfig(
     }
 
     /**
-     * These settings with the classes that were read. The path of a file that is not YAML is cut to its end, for workers of 913ce73d would refuse a
-     * long one as the name of a class. Only messages use it from here on.
+     * These settings with the classes that were read. The path of a file that is not YAML is cut to its end. Only messages use it from
+     * here on, but it is part of job ids.
      */
     public ClassesConfig with(ArtifactRef read) {
         String shown = isFile(names) && !names.matches("(?is).*\\.ya?ml")

@@ -35,21 +35,11 @@ public record DatasetConfig(
 
         @Added boolean append)
         implements Strict {
-    public static final DatasetConfig DEFAULT = new DatasetConfig(2, 50, 1_000_000_000);
+    public static final DatasetConfig DEFAULT = new DatasetConfig(2, 50, 1_000_000_000, "", /* append= */ false);
 
     public DatasetConfig {
-        // Both spellings of the default are the same job, which older workers can do.
+        // Both spellings of the default are the same job.
         layout = layout == null || layout.equals("files") ? "" : layout;
-    }
-
-    /** With the default layout. */
-    public DatasetConfig(int parallelism, int pageSize, int maxFailedVideos) {
-        this(parallelism, pageSize, maxFailedVideos, "");
-    }
-
-    /** Of a job that replaces its output. */
-    public DatasetConfig(int parallelism, int pageSize, int maxFailedVideos, String layout) {
-        this(parallelism, pageSize, maxFailedVideos, layout, /* append= */ false);
     }
 
     public boolean packed() {

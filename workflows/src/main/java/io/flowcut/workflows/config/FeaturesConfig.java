@@ -42,11 +42,7 @@ public record FeaturesConfig(
 
     private static final String AUTO = "auto";
 
-    public static final FeaturesConfig DEFAULT = new FeaturesConfig(FLOWCUT, AUTO);
-
-    public FeaturesConfig(String model, String size) {
-        this(model, size, /* flowImage= */ false);
-    }
+    public static final FeaturesConfig DEFAULT = new FeaturesConfig(FLOWCUT, AUTO, /* flowImage= */ false);
 
     /** Whether a network describes tokens. */
     public boolean byNetwork() {

@@ -80,7 +80,8 @@ public record FootageConfig(
     /** What is meant as a rectangle, and not as the name of a file. */
     private static final Pattern NUMBERS = Pattern.compile("[-+\\d.,:%x ]+");
 
-    public static final FootageConfig DEFAULT = new FootageConfig("", "", 0, "", "", true, true, true, true, true);
+    public static final FootageConfig DEFAULT =
+            new FootageConfig("", "", 0, "", "", true, true, true, true, true, 0, 0, false);
 
     public FootageConfig {
         start = time("footage.start", start);
@@ -92,21 +93,7 @@ public record FootageConfig(
         checkShapes("footage.ignore", ignore);
     }
 
-    public FootageConfig(
-            String start,
-            String end,
-            double fps,
-            String region,
-            String ignore,
-            boolean cropBars,
-            boolean ignoreOverlays,
-            boolean autoStride,
-            boolean toneMap,
-            boolean skipIdle) {
-        this(start, end, fps, region, ignore, cropBars, ignoreOverlays, autoStride, toneMap, skipIdle, 0, 0, false);
-    }
-
-    /** With a point for a decimal comma, which is how workers of every release understand it. */
+    /** With a point for a decimal comma. */
     private static String time(String key, String text) {
         String unit = text.endsWith("s") ? "s" : "";
         String time = Settings.withPoint(text.substring(0, text.length() - unit.length())) + unit;
@@ -160,7 +147,7 @@ public record FootageConfig(
     }
 
     /**
-     * These settings with fractions of the frame written as percent, which is how workers of every release understand them. A rectangle is in
+     * These settings with fractions of the frame written as percent. A rectangle is in
      * fractions if its numbers are at most 1, and one has a decimal point.
      */
     public FootageConfig inPercent() {

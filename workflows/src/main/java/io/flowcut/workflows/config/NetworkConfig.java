@@ -94,89 +94,30 @@ public record NetworkConfig(
     public static final int MOST_QUERIES = 1000;
     private static final int OBJECT_SIZE = 32;
 
-    public static final NetworkConfig DEFAULT =
-            new NetworkConfig(DINOV2, "", 256, 448, 128, 0, 100, 0, 0, false, 0, false, false, false, PRETRAINED, 0);
+    public static final NetworkConfig DEFAULT = new NetworkConfig(
+            DINOV2,
+            "",
+            256,
+            448,
+            128,
+            0,
+            100,
+            0,
+            0,
+            false,
+            0,
+            false,
+            false,
+            false,
+            PRETRAINED,
+            0,
+            /* published= */ false,
+            /* open= */ false);
 
     public NetworkConfig {
         head = Objects.requireNonNullElse(head, "");
         // Never 0 for a scene: this field makes workers that do not know that backbone leave the job to newer ones.
         objectSize = backbone.equals(SCENE) && objectSize == 0 ? OBJECT_SIZE : objectSize;
-    }
-
-    public NetworkConfig(
-            String backbone,
-            String weights,
-            int height,
-            int width,
-            int channels,
-            int heads,
-            int queries,
-            int layers,
-            int feedForward,
-            boolean deformable,
-            int encoderLayers,
-            boolean motion,
-            boolean look,
-            boolean fineMasks,
-            String head,
-            int objectSize) {
-        this(
-                backbone,
-                weights,
-                height,
-                width,
-                channels,
-                heads,
-                queries,
-                layers,
-                feedForward,
-                deformable,
-                encoderLayers,
-                motion,
-                look,
-                fineMasks,
-                head,
-                objectSize,
-                /* published= */ false);
-    }
-
-    public NetworkConfig(
-            String backbone,
-            String weights,
-            int height,
-            int width,
-            int channels,
-            int heads,
-            int queries,
-            int layers,
-            int feedForward,
-            boolean deformable,
-            int encoderLayers,
-            boolean motion,
-            boolean look,
-            boolean fineMasks,
-            String head,
-            int objectSize,
-            boolean published) {
-        this(
-                backbone,
-                weights,
-                height,
-                width,
-                channels,
-                heads,
-                queries,
-                layers,
-                feedForward,
-                deformable,
-                encoderLayers,
-                motion,
-                look,
-                fineMasks,
-                head,
-                objectSize,
-                published,
-                /* open= */ false);
     }
 
     /** Whether the head predicts a box for each mask, which lets it separate small neighbours and work at any size. */

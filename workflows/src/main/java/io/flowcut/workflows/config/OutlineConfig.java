@@ -23,14 +23,10 @@ public record OutlineConfig(
     /** Masks follow the colours alone. */
     public static final String CRF = "crf";
 
-    public static final OutlineConfig DEFAULT = new OutlineConfig(CRF);
+    public static final OutlineConfig DEFAULT = new OutlineConfig(CRF, /* fullQuality= */ false);
 
     /** Frames through which a network follows objects at a time; memory grows with them, and what a lost host costs. */
     private static final int LONGEST_STRETCH = 128;
-
-    public OutlineConfig(String model) {
-        this(model, /* fullQuality= */ false);
-    }
 
     /** How a video is cut for its outlines: into its chunks, or for a network into stretches of equal length. */
     public ChunkConfig stretches(ChunkConfig chunk, int videoFrames) {

@@ -54,15 +54,12 @@ public record PromptsConfig(
         @Added
         boolean learn)
         implements Strict {
-    public static final PromptsConfig DEFAULT = new PromptsConfig("", "auto", "", false, Optional.empty());
+    public static final PromptsConfig DEFAULT =
+            new PromptsConfig("", "auto", "", false, Optional.empty(), "", 0, /* learn= */ false);
 
     public PromptsConfig {
         labels = labels == null ? Optional.empty() : labels;
         format = format == null ? "" : format;
-    }
-
-    public PromptsConfig(String path, String firstFrame, String size, boolean addMissing, Optional<Labels> labels) {
-        this(path, firstFrame, size, addMissing, labels, "", 0, /* learn= */ false);
     }
 
     /**
@@ -71,7 +68,7 @@ public record PromptsConfig(
      * @param file names them in messages
      * @param named whether they have classes
      * @param exact whether they are learned from, and all are masks, so that they need no SAM
-     * @param parents whether some name a parent, which older workers cannot store
+     * @param parents whether some name a parent
      */
     public record Labels(
             String file,

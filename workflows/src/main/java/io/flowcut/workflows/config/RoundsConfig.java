@@ -8,7 +8,7 @@ import io.flowcut.workflows.upgrade.Strict;
 /**
  * Self-training: predictions of a trained model become the labels that the next one is trained on.
  *
- * @param minAgreement not used any more; it stays because it is part of job ids, and workers of earlier releases read it
+ * @param minAgreement not used any more; it stays because it is part of job ids
  */
 @Section("rounds")
 public record RoundsConfig(

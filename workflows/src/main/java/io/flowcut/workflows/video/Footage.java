@@ -62,37 +62,6 @@ public record Footage(
                 : damagedImages.stream().limit(LISTED_IMAGES).toList();
     }
 
-    /** Of a video of which nothing was left out. */
-    public Footage(
-            LabelledFrames labelled,
-            Box region,
-            boolean bars,
-            List<Overlay> overlays,
-            double stride,
-            int idleFrames,
-            String hdr,
-            boolean toneMapped,
-            double frameInterval,
-            double pixelSize,
-            String timeSource) {
-        this(
-                labelled,
-                region,
-                bars,
-                overlays,
-                stride,
-                idleFrames,
-                hdr,
-                toneMapped,
-                frameInterval,
-                pixelSize,
-                timeSource,
-                List.of(),
-                List.of(),
-                "",
-                /* sharesSide= */ false);
-    }
-
     public Footage sharingSide(boolean shares) {
         return new Footage(
                 labelled,
@@ -119,6 +88,20 @@ public record Footage(
     /** Of a video that is labelled whole, and as it is. */
     public static Footage plain(int frames, int width, int height) {
         return new Footage(
-                LabelledFrames.all(frames), new Box(0, 0, width, height), false, List.of(), 1, 0, SDR, false, 0, 0, "");
+                LabelledFrames.all(frames),
+                new Box(0, 0, width, height),
+                false,
+                List.of(),
+                1,
+                0,
+                SDR,
+                false,
+                0,
+                0,
+                "",
+                List.of(),
+                List.of(),
+                "",
+                /* sharesSide= */ false);
     }
 }

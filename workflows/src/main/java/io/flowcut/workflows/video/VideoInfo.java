@@ -53,65 +53,6 @@ public record VideoInfo(
         warningKinds = warningKinds == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(warningKinds));
     }
 
-    /** A video without key frames. */
-    public VideoInfo(
-            VideoSource source,
-            String digest,
-            int frames,
-            int width,
-            int height,
-            ArtifactRef index,
-            List<String> warnings,
-            Optional<Distinct> distinct,
-            Optional<Footage> detected,
-            double probeSeconds,
-            List<FrameRange> fixedCamera,
-            List<Doubt> doubts) {
-        this(
-                source,
-                digest,
-                frames,
-                width,
-                height,
-                index,
-                warnings,
-                distinct,
-                detected,
-                probeSeconds,
-                fixedCamera,
-                doubts,
-                Optional.empty(),
-                Map.of());
-    }
-
-    /** A video without doubts. */
-    public VideoInfo(
-            VideoSource source,
-            String digest,
-            int frames,
-            int width,
-            int height,
-            ArtifactRef index,
-            List<String> warnings,
-            Optional<Distinct> distinct,
-            Optional<Footage> detected,
-            double probeSeconds,
-            List<FrameRange> fixedCamera) {
-        this(
-                source,
-                digest,
-                frames,
-                width,
-                height,
-                index,
-                warnings,
-                distinct,
-                detected,
-                probeSeconds,
-                fixedCamera,
-                List.of());
-    }
-
     /** A video that is worked on as it is. */
     public VideoInfo(
             VideoSource source,
@@ -121,7 +62,21 @@ public record VideoInfo(
             int height,
             ArtifactRef index,
             List<String> warnings) {
-        this(source, digest, frames, width, height, index, warnings, Optional.empty(), Optional.empty(), 0, List.of());
+        this(
+                source,
+                digest,
+                frames,
+                width,
+                height,
+                index,
+                warnings,
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Map.of());
     }
 
     /**

@@ -34,19 +34,6 @@ public record VideoRequest(
         job = job == null ? Optional.empty() : job;
     }
 
-    /** With the parallelism of its settings. */
-    public VideoRequest(
-            VideoSource video,
-            PipelineConfig config,
-            Optional<String> dataset,
-            boolean searchAttributes,
-            Optional<VideoCheckpoint> resumeFrom,
-            int restarts,
-            Optional<String> reportTo,
-            Optional<String> job) {
-        this(video, config, dataset, searchAttributes, resumeFrom, restarts, reportTo, job, 0);
-    }
-
     /** The settings of the job as they hold for this video, which may have prompts. */
     PipelineConfig ofVideo() {
         return config.with(video.prompts());

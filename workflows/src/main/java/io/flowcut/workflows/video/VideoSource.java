@@ -57,7 +57,7 @@ public record VideoSource(
      *
      * @param settings those of the run, and over them those of the video's line in a manifest
      * @param masks the mask images that the settings name, in the store
-     * @param stack whether the video is a TIFF stack, which workers that cannot read one thus leave to others
+     * @param stack whether the video is a TIFF stack
      * @param earlier whether a stack or a folder is read as it was before masks, channels and the planes of OME were told from frames. That is
      *     asked only for labels that were made then
      * @param fault why the row of a list that it stands for cannot be labelled; else empty
@@ -69,15 +69,12 @@ public record VideoSource(
             @Added boolean earlier,
             @Added String fault)
             implements Strict {
-        public static final Choice DEFAULT = new Choice(FootageConfig.DEFAULT, Map.of(), /* stack= */ false);
+        public static final Choice DEFAULT =
+                new Choice(FootageConfig.DEFAULT, Map.of(), /* stack= */ false, /* earlier= */ false, "");
 
         public Choice {
             fault = fault == null ? "" : fault;
             masks = Collections.unmodifiableMap(new TreeMap<>(masks));
-        }
-
-        public Choice(FootageConfig settings, Map<String, ArtifactRef> masks, boolean stack) {
-            this(settings, masks, stack, /* earlier= */ false, "");
         }
     }
 

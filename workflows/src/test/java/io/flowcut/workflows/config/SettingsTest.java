@@ -91,7 +91,7 @@ class SettingsTest {
         "a, false"
     })
     void readsSizesOfFeatures(String size, boolean allowed) {
-        FeaturesConfig config = new FeaturesConfig("dino-vits8", size);
+        FeaturesConfig config = new FeaturesConfig("dino-vits8", size, /* flowImage= */ false);
         if (allowed) {
             Settings.check(config);
         } else {

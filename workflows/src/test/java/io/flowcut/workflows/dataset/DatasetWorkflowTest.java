@@ -64,8 +64,8 @@ class DatasetWorkflowTest {
                 throw ErrorType.toFailure(FlowCutException.lost("objects/ab", "missing", null));
             }
         });
-        DatasetResult result =
-                LabellingWorkers.start(environment, steps).label(ID, request(2, new DatasetConfig(1, 50, NO_LIMIT)));
+        DatasetResult result = LabellingWorkers.start(environment, steps)
+                .label(ID, request(2, new DatasetConfig(1, 50, NO_LIMIT, "", /* append= */ false)));
 
         assertThat(result.failedVideos()).isZero();
         assertThat(steps.calls("exportMasks"))
@@ -77,7 +77,7 @@ class DatasetWorkflowTest {
     void labelsAllVideosAndExportsTheirMasks(TestWorkflowEnvironment environment) {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         LabellingJob workflow = workers.job(ID);
-        WorkflowClient.start(workflow::label, request(5, new DatasetConfig(2, 50, NO_LIMIT)));
+        WorkflowClient.start(workflow::label, request(5, new DatasetConfig(2, 50, NO_LIMIT, "", /* append= */ false)));
         DatasetResult result = workers.result(workflow);
 
         assertThat(result.videos()).isEqualTo(5);
@@ -104,8 +104,8 @@ class DatasetWorkflowTest {
 
     @Test
     void assemblesADatasetOfNoVideos(TestWorkflowEnvironment environment) {
-        DatasetResult result =
-                LabellingWorkers.start(environment, steps).label(ID, request(0, new DatasetConfig(2, 50, NO_LIMIT)));
+        DatasetResult result = LabellingWorkers.start(environment, steps)
+                .label(ID, request(0, new DatasetConfig(2, 50, NO_LIMIT, "", /* append= */ false)));
 
         assertThat(result.videos()).isZero();
         assertThat(steps.calls("indexManifest")).isEmpty();
@@ -114,8 +114,8 @@ class DatasetWorkflowTest {
     @Test
     void reportsABadVideoAndGoesOn(TestWorkflowEnvironment environment) {
         steps.behave(call -> corrupt(call, "v1"));
-        DatasetResult result =
-                LabellingWorkers.start(environment, steps).label(ID, request(4, new DatasetConfig(2, 50, NO_LIMIT)));
+        DatasetResult result = LabellingWorkers.start(environment, steps)
+                .label(ID, request(4, new DatasetConfig(2, 50, NO_LIMIT, "", /* append= */ false)));
 
         assertThat(result.videos()).isEqualTo(4);
         assertThat(result.failures())
@@ -133,7 +133,7 @@ class DatasetWorkflowTest {
                 await(() -> steps.calls("exportMasks").size() == 2);
             }
         });
-        DatasetRequest request = request(3, new DatasetConfig(2, 50, NO_LIMIT));
+        DatasetRequest request = request(3, new DatasetConfig(2, 50, NO_LIMIT, "", /* append= */ false));
         WorkflowClient.start(
                 already::labelVideo,
                 new VideoRequest(
@@ -144,7 +144,8 @@ class DatasetWorkflowTest {
                         Optional.empty(),
                         0,
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        0));
         await(() -> !steps.calls("flow").isEmpty());
         DatasetResult result = workers.label(ID, request);
 
@@ -165,7 +166,7 @@ class DatasetWorkflowTest {
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
 
-        assertThatThrownBy(() -> workers.label(ID, request(400, new DatasetConfig(2, 50, 1))))
+        assertThatThrownBy(() -> workers.label(ID, request(400, new DatasetConfig(2, 50, 1, "", /* append= */ false))))
                 .isInstanceOf(WorkflowFailedException.class)
                 .extracting(FailureCause::of)
                 .isEqualTo(new FailureCause(
@@ -181,7 +182,7 @@ class DatasetWorkflowTest {
         steps.manifestLines(3);
         LabellingJob workflow = LabellingWorkers.start(environment, steps).job(ID);
 
-        assertThatThrownBy(() -> workflow.label(request(5, new DatasetConfig(2, 3, NO_LIMIT))))
+        assertThatThrownBy(() -> workflow.label(request(5, new DatasetConfig(2, 3, NO_LIMIT, "", /* append= */ false))))
                 .extracting(FailureCause::of)
                 .isEqualTo(
                         new FailureCause("BadInput", "file:/store/manifest: has no line 4, though it should have 5"));
@@ -197,7 +198,7 @@ class DatasetWorkflowTest {
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         LabellingJob workflow = workers.job(ID);
-        WorkflowClient.start(workflow::label, request(9, new DatasetConfig(2, 50, NO_LIMIT)));
+        WorkflowClient.start(workflow::label, request(9, new DatasetConfig(2, 50, NO_LIMIT, "", /* append= */ false)));
         await(() -> steps.calls("flow").size() == 2);
         WorkflowStub.fromTyped(workflow).cancel();
 
@@ -224,7 +225,7 @@ class DatasetWorkflowTest {
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         LabellingJob workflow = workers.job(ID);
-        WorkflowClient.start(workflow::label, request(3, new DatasetConfig(2, 50, NO_LIMIT)));
+        WorkflowClient.start(workflow::label, request(3, new DatasetConfig(2, 50, NO_LIMIT, "", /* append= */ false)));
         await(() -> steps.calls("flow").size() == 2);
         assertThat(workflow.runningVideos())
                 .containsExactly(new RunningVideo("v0", ID + "/v0"), new RunningVideo("v1", ID + "/v1"));
@@ -255,7 +256,7 @@ class DatasetWorkflowTest {
                 workflow.pause();
             }
         });
-        WorkflowClient.start(workflow::label, request(3, new DatasetConfig(2, 50, NO_LIMIT)));
+        WorkflowClient.start(workflow::label, request(3, new DatasetConfig(2, 50, NO_LIMIT, "", /* append= */ false)));
         await(() -> workflow.progress().state().equals("paused")
                 && !steps.finished().isEmpty());
         environment.sleep(Duration.ofMinutes(10));
@@ -279,7 +280,7 @@ class DatasetWorkflowTest {
                 workflow.retryFailed();
             }
         });
-        WorkflowClient.start(workflow::label, request(7, new DatasetConfig(1, 2, NO_LIMIT)));
+        WorkflowClient.start(workflow::label, request(7, new DatasetConfig(1, 2, NO_LIMIT, "", /* append= */ false)));
         DatasetResult result = workers.result(workflow);
 
         assertThat(result.videos()).isEqualTo(7);
@@ -301,8 +302,8 @@ class DatasetWorkflowTest {
                 workflow.retryFailed();
             }
         });
-        WorkflowExecution execution =
-                WorkflowClient.start(workflow::label, request(5, new DatasetConfig(2, 2, NO_LIMIT)));
+        WorkflowExecution execution = WorkflowClient.start(
+                workflow::label, request(5, new DatasetConfig(2, 2, NO_LIMIT, "", /* append= */ false)));
         DatasetResult result = workers.result(workflow);
 
         assertThat(result.failedVideos()).isEqualTo(1);
@@ -321,8 +322,8 @@ class DatasetWorkflowTest {
         steps.behave(call -> corrupt(call, "v150"));
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         LabellingJob workflow = workers.job(ID);
-        WorkflowExecution execution =
-                WorkflowClient.start(workflow::label, request(videos, new DatasetConfig(30, 1000, NO_LIMIT)));
+        WorkflowExecution execution = WorkflowClient.start(
+                workflow::label, request(videos, new DatasetConfig(30, 1000, NO_LIMIT, "", /* append= */ false)));
         DatasetResult result = workers.result(workflow);
 
         assertThat(steps.outcomes(result.outcomes()))

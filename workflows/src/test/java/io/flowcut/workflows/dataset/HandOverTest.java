@@ -59,7 +59,7 @@ class HandOverTest {
     /** Events that {@link #start} uses up of the 2,000 that a run may have. */
     private static final int EVENTS_BEFORE = 1300;
 
-    private static final DatasetConfig CONFIG = new DatasetConfig(4, 50, 1_000_000_000);
+    private static final DatasetConfig CONFIG = new DatasetConfig(4, 50, 1_000_000_000, "", /* append= */ false);
 
     private final FakeSteps steps = new FakeSteps();
     private final List<String> cancelled = new CopyOnWriteArrayList<>();

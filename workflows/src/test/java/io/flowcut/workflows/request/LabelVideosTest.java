@@ -63,7 +63,10 @@ class LabelVideosTest {
                 throw ErrorType.toFailure(new FlowCutException(ErrorType.CONFIG, "settings: wrong"));
             }
             return new OpenedLabels(
-                    request(videos, new DatasetConfig(4, 50, 1000)), "file:/labels/", "flowcut-labels", 1);
+                    request(videos, new DatasetConfig(4, 50, 1000, "", /* append= */ false)),
+                    "file:/labels/",
+                    "flowcut-labels",
+                    1);
         }
 
         @Override

@@ -240,7 +240,10 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
                         .map(left -> new VideoInfo.Distinct("2".repeat(64), left, index)),
                 Optional.empty(),
                 0,
-                List.of());
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Map.of());
     }
 
     @Override

@@ -59,7 +59,7 @@ class HistoryRecorder {
 
     private static VideoRequest videoRequest(VideoSource video, PipelineConfig config) {
         return new VideoRequest(
-                video, config, Optional.empty(), false, Optional.empty(), 0, Optional.empty(), Optional.empty());
+                video, config, Optional.empty(), false, Optional.empty(), 0, Optional.empty(), Optional.empty(), 0);
     }
 
     private void videoOfThreeChunks(String name, PipelineConfig config, TestWorkflowEnvironment environment)
@@ -194,7 +194,8 @@ class HistoryRecorder {
                 workflow.retryFailed();
             }
         });
-        WorkflowExecution first = WorkflowClient.start(workflow::label, request(5, new DatasetConfig(2, 3, 10)));
+        WorkflowExecution first =
+                WorkflowClient.start(workflow::label, request(5, new DatasetConfig(2, 3, 10, "", /* append= */ false)));
         workers.result(workflow);
         List<WorkflowExecutionHistory> runs = workers.runs("dataset", first.getRunId());
         Histories.write("dataset-failed-video", runs.get(0));
@@ -213,7 +214,8 @@ class HistoryRecorder {
                 }
             }
         });
-        WorkflowExecution first = WorkflowClient.start(workflow::label, request(180, new DatasetConfig(4, 50, 10)));
+        WorkflowExecution first = WorkflowClient.start(
+                workflow::label, request(180, new DatasetConfig(4, 50, 10, "", /* append= */ false)));
         workers.result(workflow);
         List<WorkflowExecutionHistory> runs = workers.runs("dataset", first.getRunId());
         Histories.write("dataset-hands-over", runs.get(0));
@@ -249,7 +251,7 @@ class HistoryRecorder {
         });
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         LabellingJob workflow = workers.job("dataset");
-        WorkflowClient.start(workflow::label, request(3, new DatasetConfig(2, 50, 10)));
+        WorkflowClient.start(workflow::label, request(3, new DatasetConfig(2, 50, 10, "", /* append= */ false)));
         await(() -> steps.calls("flow").size() == 2);
         workflow.pause();
         for (String child : List.of("dataset/v0", "dataset/v1")) {

@@ -169,7 +169,7 @@ public final class LabellingWorkers {
 
     /** The same, with a network that describes tokens. */
     public static PipelineConfig withNetwork(PipelineConfig c) {
-        FeaturesConfig features = new FeaturesConfig("dino", c.features().size());
+        FeaturesConfig features = new FeaturesConfig("dino", c.features().size(), /* flowImage= */ false);
         return new PipelineConfig(
                 c.chunk(),
                 c.flow(),

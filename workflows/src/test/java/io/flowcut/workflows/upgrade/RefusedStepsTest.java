@@ -70,7 +70,8 @@ class RefusedStepsTest {
                 Optional.empty(),
                 0,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                0);
     }
 
     /** What Jackson throws when it reads a record with a field of a later release. */

@@ -95,7 +95,7 @@ class CapacityTest {
     @Test
     void aParallelismThatTheUserChoseIsKept() throws Exception {
         steps.frames("v0", 16 * 5);
-        LabellingJob job = start(2, new DatasetConfig(1, 50, 0));
+        LabellingJob job = start(2, new DatasetConfig(1, 50, 0, "", /* append= */ false));
         await(() -> steps.calls("flow").size() == 3);
 
         finish(job);

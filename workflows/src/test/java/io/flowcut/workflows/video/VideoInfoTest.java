@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.workflows.ArtifactRef;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,10 @@ class VideoInfoTest {
                 Optional.of(distinct),
                 Optional.empty(),
                 0,
-                List.of());
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Map.of());
         VideoInfo moved = video.at("file:/new/a.mp4");
         assertThat(moved.source().uri()).isEqualTo("file:/new/a.mp4");
         assertThat(moved.view().frames()).isEqualTo(16);

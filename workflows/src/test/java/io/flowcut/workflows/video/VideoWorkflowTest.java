@@ -78,7 +78,8 @@ class VideoWorkflowTest {
                 Optional.empty(),
                 0,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                0);
     }
 
     private static VideoRequest withoutNetwork(int chunkFrames, int parallelism) {
@@ -90,7 +91,8 @@ class VideoWorkflowTest {
                 Optional.empty(),
                 0,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                0);
     }
 
     @Test
@@ -105,7 +107,8 @@ class VideoWorkflowTest {
                 Optional.empty(),
                 0,
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty(),
+                0));
 
         assertThat(steps.calls())
                 .map(FakeSteps.Call::toString)
@@ -320,13 +323,13 @@ class VideoWorkflowTest {
         PipelineConfig config = new PipelineConfig(
                 d.chunk(),
                 new FlowConfig(flow, 1, 432),
-                new FeaturesConfig(features, "auto"),
+                new FeaturesConfig(features, "auto", /* flowImage= */ false),
                 d.ncut(),
                 d.crf(),
                 d.matching(),
                 new PredictionConfig(trained, 1, 0.3),
                 d.dataset(),
-                new OutlineConfig(masks),
+                new OutlineConfig(masks, /* fullQuality= */ false),
                 d.footage(),
                 d.classes(),
                 d.instances(),
@@ -343,7 +346,8 @@ class VideoWorkflowTest {
                 Optional.empty(),
                 0,
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty(),
+                0));
 
         List<FakeSteps.Call> elsewhere = steps.calls().stream()
                 .filter(call -> !call.taskQueue().equals(TaskQueues.CPU))
@@ -690,7 +694,9 @@ class VideoWorkflowTest {
             }
         });
         LabellingJob listener = workers.job("listener");
-        WorkflowClient.start(listener::label, LabellingWorkers.request(1, new DatasetConfig(1, 50, 1_000_000_000)));
+        WorkflowClient.start(
+                listener::label,
+                LabellingWorkers.request(1, new DatasetConfig(1, 50, 1_000_000_000, "", /* append= */ false)));
         await(() -> !steps.calls("flow").isEmpty());
         workflow.labelVideo(request(16, 1));
 
@@ -719,7 +725,8 @@ class VideoWorkflowTest {
                 Optional.empty(),
                 0,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                0);
         VideoWorkflow workflow = LabellingWorkers.start(environment, steps).video(ID);
         workflow.labelVideo(request);
 
@@ -758,7 +765,7 @@ class VideoWorkflowTest {
                 c.matching(),
                 c.prediction(),
                 c.dataset(),
-                new OutlineConfig("sam"),
+                new OutlineConfig("sam", /* fullQuality= */ false),
                 c.footage(),
                 c.classes(),
                 c.instances(),
@@ -775,7 +782,8 @@ class VideoWorkflowTest {
                         Optional.empty(),
                         0,
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        0));
 
         assertThat(steps.calls("crf")).containsExactly("crf v 0", "crf v 0", "crf v 75");
         assertThat(steps.calls())
@@ -813,7 +821,8 @@ class VideoWorkflowTest {
                         Optional.empty(),
                         0,
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        0));
 
         assertThat(steps.calls())
                 .filteredOn(call -> call.taskQueue().equals(TaskQueues.GPU))

@@ -1,5 +1,6 @@
 package io.flowcut.activities.base.storage;
 
+import com.google.common.base.Throwables;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -36,8 +37,7 @@ public interface FileSystem {
 
     /** Whether a call failed because the user may not read that place. */
     static boolean isDenied(FlowCutException failure) {
-        return failure.getCause() instanceof AccessDeniedException
-                || String.valueOf(failure.getMessage()).matches("(?s).*: (access denied|S3 answers 403)");
+        return Throwables.getCausalChain(failure).stream().anyMatch(AccessDeniedException.class::isInstance);
     }
 
     /** Throws a failure again unless it tells of the file itself: that it is gone, damaged or changed. A denial does not, since other workers may have access. */

@@ -3,6 +3,7 @@ package io.flowcut.activities.base.storage;
 import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.error.FlowCutException;
 import java.net.URI;
+import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -213,7 +214,14 @@ final class S3Connection implements AutoCloseable {
     static FlowCutException failure(Location place, SdkException e) {
         return e instanceof S3Exception s3 && errorCode(s3).equals("InvalidObjectState")
                 ? FlowCutException.badInput(place, "is archived, and has to be restored before it can be read")
-                : FlowCutException.storage(place, cause(e), null);
+                : FlowCutException.storage(place, cause(e), isDenied(e) ? new AccessDeniedException(null) : null);
+    }
+
+    /** The answer to a HEAD request has no error code. */
+    private static boolean isDenied(SdkException e) {
+        return e instanceof S3Exception s3
+                && (errorCode(s3).equals("AccessDenied")
+                        || (s3.statusCode() == 403 && errorCode(s3).isEmpty()));
     }
 
     static String cause(SdkException e) {

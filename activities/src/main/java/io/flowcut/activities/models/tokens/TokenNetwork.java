@@ -64,7 +64,7 @@ public final class TokenNetwork {
     /** One that works at {@code features.size}, or at the only size that the model takes. */
     public static TokenNetwork atAnySize(FeaturesConfig config, Model<TensorNetwork> model, ModelCard.Input input) {
         String size = input.fixedSize().map(ImageSize::toString).orElse(config.size());
-        return new TokenNetwork(new FeaturesConfig(model.card().name(), size), model, input);
+        return new TokenNetwork(new FeaturesConfig(model.card().name(), size, /* flowImage= */ false), model, input);
     }
 
     /** Whether it is given the image of the flow too. To DINOv2, that says little. */

@@ -108,7 +108,7 @@ final class Choices {
         settings.masks().stream()
                 .filter(mask -> !ofRun.arenaFiles().contains(mask))
                 .forEach(mask -> masks.put(mask, stored.computeIfAbsent(place.apply(mask), this::store)));
-        return new VideoSource.Choice(settings, masks, /* stack= */ false);
+        return new VideoSource.Choice(settings, masks, /* stack= */ false, /* earlier= */ false, "");
     }
 
     private ArtifactRef store(Location file) {

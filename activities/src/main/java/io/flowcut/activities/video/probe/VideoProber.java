@@ -73,7 +73,10 @@ public record VideoProber(Storage storage, Clock clock) {
                     distinct,
                     Optional.of(footage),
                     0,
-                    List.of());
+                    List.of(),
+                    List.of(),
+                    Optional.empty(),
+                    Map.of());
         }
     }
 

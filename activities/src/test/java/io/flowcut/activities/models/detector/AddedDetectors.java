@@ -33,7 +33,7 @@ record AddedDetectors(ModelCache cache) {
                 new ModelTrial(
                         "cpu",
                         new FlowConfig("dis", 1, 256),
-                        new FeaturesConfig("motion", "64x96"),
+                        new FeaturesConfig("motion", "64x96", /* flowImage= */ false),
                         Interpreter.DEFAULT),
                 new HubModels(() -> new HuggingFaceHub(HubOptions.of(System.getenv())), "main", Progress.NONE));
         return adder.add(new ModelAdder.Request(

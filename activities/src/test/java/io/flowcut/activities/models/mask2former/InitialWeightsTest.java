@@ -38,8 +38,25 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 class InitialWeightsTest {
 
-    private static final NetworkConfig R50 =
-            new NetworkConfig("resnet50", "given", 64, 96, 256, 8, 100, 9, 2048, true, 6, false, false, false, "", 0);
+    private static final NetworkConfig R50 = new NetworkConfig(
+            "resnet50",
+            "given",
+            64,
+            96,
+            256,
+            8,
+            100,
+            9,
+            2048,
+            true,
+            6,
+            false,
+            false,
+            false,
+            "",
+            0,
+            /* published= */ false,
+            /* open= */ false);
 
     private static Path reference;
     private static Path converted;

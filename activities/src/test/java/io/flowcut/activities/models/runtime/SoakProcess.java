@@ -44,7 +44,7 @@ final class SoakProcess {
         int width = Integer.parseInt(size.substring(size.indexOf('x') + 1));
         int warmUp = Math.min(WARM_UP, frames / 5);
         FlowConfig flowConfig = new FlowConfig(arguments[1], 1, 854);
-        FeaturesConfig featuresConfig = new FeaturesConfig(arguments[2], size);
+        FeaturesConfig featuresConfig = new FeaturesConfig(arguments[2], size, /* flowImage= */ false);
         Random random = new Random(1);
         RgbImage last = picture(random, width, height);
         // Several threads would wait for one another at every layer of the tiny networks where the machine has other

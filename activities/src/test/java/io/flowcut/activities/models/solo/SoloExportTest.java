@@ -56,7 +56,25 @@ class SoloExportTest {
     @ValueSource(strings = {"", "random"})
     void theExportedHeadComputesWhatTheTrainedOneDoes(String kind) {
         SoloHead head = new SoloHead(
-                new NetworkConfig("dinov2", "", 32, 64, 128, 0, 16, 0, 0, false, 0, false, false, false, kind, 0),
+                new NetworkConfig(
+                        "dinov2",
+                        "",
+                        32,
+                        64,
+                        128,
+                        0,
+                        16,
+                        0,
+                        0,
+                        false,
+                        0,
+                        false,
+                        false,
+                        false,
+                        kind,
+                        0,
+                        /* published= */ false,
+                        /* open= */ false),
                 10,
                 3);
         Tensor images = random(1, 2, 3, 32, 64);
@@ -87,8 +105,25 @@ class SoloExportTest {
     @Tag("extended")
     @ValueSource(strings = {"", "random"})
     void forAGpuATrainedModelHasAKernelForEachNodeAndGivesTheSameInBatches(String kind) throws IOException {
-        NetworkConfig config =
-                new NetworkConfig("dinov2", "", 32, 64, 128, 0, 16, 0, 0, false, 0, false, false, false, kind, 0);
+        NetworkConfig config = new NetworkConfig(
+                "dinov2",
+                "",
+                32,
+                64,
+                128,
+                0,
+                16,
+                0,
+                0,
+                false,
+                0,
+                false,
+                false,
+                false,
+                kind,
+                0,
+                /* published= */ false,
+                /* open= */ false);
         FrozenBackbone backbone = FrozenBackbone.shipped(ShippedSet.DEFAULT);
         SoloHead head = new SoloHead(config, backbone.width(), 1);
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {

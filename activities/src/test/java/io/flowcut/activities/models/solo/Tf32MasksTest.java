@@ -165,7 +165,24 @@ class Tf32MasksTest {
     @Test
     void anEarlierHeadWithoutBoxesKeepsItsMasksWhenRewritten() {
         NetworkConfig config = new NetworkConfig(
-                "dinov2", "", SIZES.height(), SIZES.width(), 128, 0, 100, 0, 0, false, 0, false, false, false, "", 0);
+                "dinov2",
+                "",
+                SIZES.height(),
+                SIZES.width(),
+                128,
+                0,
+                100,
+                0,
+                0,
+                false,
+                0,
+                false,
+                false,
+                false,
+                "",
+                0,
+                /* published= */ false,
+                /* open= */ false);
         SoloHead head = new SoloHead(config, CHANNELS, 1);
         OnnxGraph graph = new OnnxGraph("flowcut");
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {

@@ -69,7 +69,15 @@ final class Prompted implements AutoCloseable {
 
     List<VideoSource> read(String path, String firstFrame, String size, List<String> classes, VideoSource... videos) {
         return read(
-                new PromptsConfig(folder.resolve(path).toString(), firstFrame, size, false, Optional.empty()),
+                new PromptsConfig(
+                        folder.resolve(path).toString(),
+                        firstFrame,
+                        size,
+                        false,
+                        Optional.empty(),
+                        "",
+                        0,
+                        /* learn= */ false),
                 classes,
                 videos);
     }

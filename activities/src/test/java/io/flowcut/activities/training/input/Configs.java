@@ -11,8 +11,25 @@ import java.util.Map;
 /** Training configurations for tests. */
 public final class Configs {
     /** The network of the preset tiny. */
-    public static final NetworkConfig TINY =
-            new NetworkConfig("tiny", "", 96, 160, 64, 4, 12, 3, 128, false, 2, true, true, true, "", 0);
+    public static final NetworkConfig TINY = new NetworkConfig(
+            "tiny",
+            "",
+            96,
+            160,
+            64,
+            4,
+            12,
+            3,
+            128,
+            false,
+            2,
+            true,
+            true,
+            true,
+            "",
+            0,
+            /* published= */ false,
+            /* open= */ false);
 
     private Configs() {}
 
@@ -30,7 +47,25 @@ public final class Configs {
     public static TrainingConfig scene(int steps, String weights) {
         TrainingConfig all = TrainingConfig.DEFAULT;
         return new TrainingConfig(
-                new NetworkConfig("scene", weights, 32, 32, 8, 0, 100, 0, 0, false, 0, false, false, false, "", 12),
+                new NetworkConfig(
+                        "scene",
+                        weights,
+                        32,
+                        32,
+                        8,
+                        0,
+                        100,
+                        0,
+                        0,
+                        false,
+                        0,
+                        false,
+                        false,
+                        false,
+                        "",
+                        12,
+                        /* published= */ false,
+                        /* open= */ false),
                 Settings.with(all.loop(), Map.of("steps", steps, "batch", 8, "learningRate", 6e-3, "clipNorm", 2.0)),
                 all.augmentation(),
                 all.rounds());

@@ -3,6 +3,7 @@ package io.flowcut.activities.training.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.base.storage.DiskErrors;
 import io.flowcut.activities.base.storage.HostFault;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
@@ -17,6 +18,7 @@ import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -135,8 +137,8 @@ class UnreadableVideosTest {
         UnreadableVideos unreadable = new UnreadableVideos(dataset, "train", storage.files());
         List<FlowCutException> faults = List.of(
                 new HostFault("video0", "Stale file handle", null),
-                FlowCutException.badInput("video0", "access denied"),
-                FlowCutException.storage("s3://videos/video0", "access denied", null));
+                DiskErrors.failure(Location.of("video0"), new AccessDeniedException("video0")),
+                FlowCutException.storage("s3://videos/video0", "access denied", new AccessDeniedException(null)));
 
         for (FlowCutException fault : faults) {
             assertThatThrownBy(

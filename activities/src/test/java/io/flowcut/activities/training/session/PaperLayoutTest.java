@@ -39,7 +39,9 @@ class PaperLayoutTest {
                 false,
                 false,
                 "",
-                0);
+                0,
+                /* published= */ false,
+                /* open= */ false);
         return new TrainingConfig(network, small.loop(), small.augmentation(), small.rounds());
     }
 

@@ -30,7 +30,24 @@ final class TinyTraining {
         TrainingLoopConfig loop = TrainingLoopConfig.DEFAULT;
         return new TrainingConfig(
                 new NetworkConfig(
-                        "tiny", "", height, width, channels, 4, queries, 3, 64, false, 2, true, false, true, "", 0),
+                        "tiny",
+                        "",
+                        height,
+                        width,
+                        channels,
+                        4,
+                        queries,
+                        3,
+                        64,
+                        false,
+                        2,
+                        true,
+                        false,
+                        true,
+                        "",
+                        0,
+                        /* published= */ false,
+                        /* open= */ false),
                 new TrainingLoopConfig(
                         steps,
                         batch,

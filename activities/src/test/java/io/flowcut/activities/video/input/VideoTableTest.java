@@ -82,7 +82,8 @@ class VideoTableTest {
         assertThat(videos)
                 .map(VideoSource::settings)
                 .containsExactly(
-                        new FootageConfig("1.5", "90f", 29.97, "0%,50%,100%,50%", "", false, true, true, true, true),
+                        new FootageConfig(
+                                "1.5", "90f", 29.97, "0%,50%,100%,50%", "", false, true, true, true, true, 0, 0, false),
                         FootageConfig.DEFAULT);
     }
 

@@ -107,8 +107,8 @@ class RepeatFinderTest {
         assertThat(info.footage().stride()).isEqualTo(1);
         assertThat(View.of(info, store).span(25))
                 .containsExactlyElementsOf(IntStream.range(25, 45).boxed().toList());
-        VideoInfo all =
-                prober.probe(info.source().with(new FootageConfig("", "", 0, "", "", true, true, false, true, false)));
+        VideoInfo all = prober.probe(
+                info.source().with(new FootageConfig("", "", 0, "", "", true, true, false, true, false, 0, 0, false)));
         assertThat(all.view().frames()).isEqualTo(70);
         assertThat(all.view().digest()).isNotEqualTo(info.view().digest());
     }

@@ -61,7 +61,7 @@ class ModelAdderTest {
                 new ModelTrial(
                         "cpu",
                         new FlowConfig("dis", 1, 256),
-                        new FeaturesConfig("motion", "64x96"),
+                        new FeaturesConfig("motion", "64x96", /* flowImage= */ false),
                         Interpreter.DEFAULT),
                 new HubModels(
                         () -> {

@@ -39,7 +39,10 @@ class ModelTrialTest {
                         .as("it", Sha256.of(model), false)
                         .json());
         return new ModelTrial(
-                        "cpu", new FlowConfig("dis", 1, 256), new FeaturesConfig("motion", "auto"), Interpreter.DEFAULT)
+                        "cpu",
+                        new FlowConfig("dis", 1, 256),
+                        new FeaturesConfig("motion", "auto", /* flowImage= */ false),
+                        Interpreter.DEFAULT)
                 .measure(ModelFolder.open(folder));
     }
 

@@ -75,7 +75,7 @@ class NetworkFeaturesTest {
     }
 
     private NetworkFeatures features(ModelRuntime runtime, String model, String size) {
-        return new NetworkFeatures(new FeaturesConfig(model, size), runtime);
+        return new NetworkFeatures(new FeaturesConfig(model, size, /* flowImage= */ false), runtime);
     }
 
     private ModelRuntime runtime() {
