@@ -169,7 +169,7 @@ cronJobs:
     inputs: [s3://videos/incoming]
     out: s3://labels/nightly
     again: true
-    replace: true
+    append: true
     priority: 5
     fairnessKey: vision
     set:

@@ -53,7 +53,7 @@ otel: {}
 
 config:
   storage:
-    uri: s3://flowcut/artifacts
+    uri: ""
     scratch: /cache/scratch
   models:
     cache: /models

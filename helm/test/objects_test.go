@@ -447,7 +447,7 @@ func TestJobs(t *testing.T) {
 	var nightly batchv1.CronJob
 	decode(t, find(t, objects, "CronJob", "labelling-nightly"), &nightly)
 	expected := []string{"submit", "s3://videos/incoming", "--out", "s3://labels/nightly", "--name", "incoming", "--config",
-		"/etc/flowcut/config/flowcut.yaml", "--again", "--replace", "--priority", "5", "--fairness-key", "vision", "--set", "ncut.tau=0.25"}
+		"/etc/flowcut/config/flowcut.yaml", "--again", "--append", "--priority", "5", "--fairness-key", "vision", "--set", "ncut.tau=0.25"}
 	if args := nightly.Spec.JobTemplate.Spec.Template.Spec.Containers[0].Args; !slices.Equal(args, expected) {
 		t.Errorf("arguments %v", args)
 	}
@@ -459,6 +459,30 @@ func TestJobs(t *testing.T) {
 	}
 	if count(render(t, "minimal"), "Job") != 0 {
 		t.Error("minimal has a job")
+	}
+}
+
+func TestCronJobsAppendUnlessTheyAreToldOtherwise(t *testing.T) {
+	for options, expected := range map[string][]string{
+		``:                                  {"--append"},
+		`, "append": false`:                 {},
+		`, "replace": true`:                 {"--replace"},
+		`, "append": true, "replace": true`: {"--append", "--replace"},
+	} {
+		values := `cronJobs=[{"name": "a", "schedule": "@daily", "inputs": ["s3://in"], "out": "s3://out"` + options + `}]`
+		var job batchv1.CronJob
+		decode(t, find(t, render(t, "default", "--set-json", values), "CronJob", "r-flowcut-a"), &job)
+		args := job.Spec.JobTemplate.Spec.Template.Spec.Containers[0].Args
+		if flags := args[slices.Index(args, "--config")+2:]; !slices.Equal(flags, expected) {
+			t.Errorf("%s: arguments %v", options, args)
+		}
+	}
+}
+
+func TestTheChartNamesNoStore(t *testing.T) {
+	_, err := helm("template", release, chart, "--kube-version", kubeVersion)
+	if err == nil || !strings.Contains(err.Error(), "config.storage.uri: empty") {
+		t.Errorf("expected a refusal, got %v", err)
 	}
 }
 

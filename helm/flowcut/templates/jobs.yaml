@@ -50,6 +50,7 @@ spec:
 {{- range .Values.cronJobs }}
 {{- $args := concat (list "submit") .inputs (list "--out" .out "--name" (default .name .dataset) "--config" "/etc/flowcut/config/flowcut.yaml") }}
 {{- if .again }}{{ $args = append $args "--again" }}{{ end }}
+{{- if dig "append" (not .replace) . }}{{ $args = append $args "--append" }}{{ end }}
 {{- if .replace }}{{ $args = append $args "--replace" }}{{ end }}
 {{- with .priority }}{{ $args = concat $args (list "--priority" (toString .)) }}{{ end }}
 {{- with .fairnessKey }}{{ $args = concat $args (list "--fairness-key" .) }}{{ end }}
