@@ -81,7 +81,7 @@ def main() -> None:
     report("label", "all", "all")
     # The second command reuses the first round, so its time is that of the second.
     for rounds in (1, 2):
-        report(f"self-train --scene --sample 2 --rounds {rounds}", "loop", "loop/predicted")
+        report(f"self-train --scene --sample 2 --replace --rounds {rounds}", "loop", "loop/predicted")
         verdict = json.loads((folder / "loop/comparison.json").read_text())["verdict"]
         print(f"  {verdict}", flush=True)
         if not verdict["unlike"]:

@@ -8,14 +8,11 @@ import io.flowcut.worker.request.RequestPipeline;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.workflows.error.FlowCutException;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine;
 
 /** The program: runs one command line. */
@@ -49,11 +46,8 @@ public final class FlowCut {
             NativeLibraries.begin();
         }
         // The launcher looks, because Java's console does not tell the three streams apart.
-        Optional<BufferedReader> keyboard = Boolean.getBoolean("flowcut.keyboard")
-                ? Optional.of(new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)))
-                : Optional.empty();
         Terminal terminal =
-                new Terminal(writer(System.out), writer(System.err), Boolean.getBoolean("flowcut.terminal"), keyboard);
+                new Terminal(writer(System.out), writer(System.err), Boolean.getBoolean("flowcut.terminal"));
         Pipeline pipeline = new StandardPipeline(System.getenv());
         // The embedded service leaves threads behind that would hold the process for a while. An exit would take native
         // libraries down under a step that is still at work, and crash.

@@ -18,6 +18,9 @@ public final class Provenance {
     /** That of labels which were read from another tool's dataset. */
     public static final Provenance ANNOTATED_DATASET = of(ANNOTATED);
 
+    /** That of the exact labels of generated clips. */
+    public static final Provenance GROUND_TRUTH = of("truth");
+
     /** What labels may come from. */
     public enum Source {
         /** A method that needs no annotation. */
@@ -82,6 +85,10 @@ public final class Provenance {
                         .orElse(all.get(all.size() - 1)))
                 .toList();
         return all.stream().filter(named::contains).toList();
+    }
+
+    public boolean isGroundTruth() {
+        return finders.equals(GROUND_TRUTH.finders);
     }
 
     public boolean has(Source source) {

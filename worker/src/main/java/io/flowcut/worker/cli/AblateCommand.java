@@ -85,6 +85,9 @@ final class AblateCommand extends BaseCommand {
     private List<String> names = List.of();
 
     @Mixin
+    private ReplaceOption replace;
+
+    @Mixin
     private ConfigOptions config;
 
     @Mixin
@@ -109,7 +112,7 @@ final class AblateCommand extends BaseCommand {
             if (!setting.isEmpty()) {
                 assignments.add(setting);
             }
-            LabelJob job = new LabelJob(inputs, "ablate-" + name);
+            LabelJob job = new LabelJob(inputs, "ablate-" + name).replacing(replace.wanted);
             FlowCutConfig variant = config.load(environment(), assignments);
             LabelJob.Labelled labelled = run(job, variant, folder.toString(), EmbeddedService::new, output);
             reporter(output).printPage(labelled);

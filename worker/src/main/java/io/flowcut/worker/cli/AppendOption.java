@@ -12,8 +12,8 @@ final class AppendOption {
     boolean wanted;
 
     /** Refuses the options that it cannot be combined with. */
-    void check(BaseCommand command, boolean replace, boolean learns) {
-        command.require(!(wanted && replace), "--append cannot be combined with --replace");
+    void check(BaseCommand command, boolean learns) {
+
         command.require(
                 !(wanted && learns),
                 "--append cannot be combined with --learn-from; learn into another folder, and append with flowcut predict");

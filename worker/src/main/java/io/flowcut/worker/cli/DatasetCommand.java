@@ -67,6 +67,9 @@ final class DatasetCommand extends BaseCommand {
         private boolean confirm;
 
         @Mixin
+        private ReplaceOption replace;
+
+        @Mixin
         private ConfigOptions config;
 
         @Mixin
@@ -86,7 +89,7 @@ final class DatasetCommand extends BaseCommand {
             }
             Location folder = Location.of(JobOutput.of(out).uri());
             String dataset = name == null ? new JobOutput(folder).name() : name;
-            Job<AssemblyResult> job = new AssemblyJob(labels, dataset);
+            Job<AssemblyResult> job = new AssemblyJob(labels, dataset, replace.wanted);
             AssemblyResult result = run(job, settings, folder.toString(), temporal.services(environment()), output);
             new DatasetReporter(terminal(), output).report(folder, result);
         }

@@ -1,6 +1,7 @@
 package io.flowcut.worker.cli;
 
 import com.google.common.collect.ImmutableMap;
+import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
@@ -10,11 +11,14 @@ import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputManifest;
+import io.flowcut.activities.output.OverwriteGuard;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.jobs.client.LabelJob;
+import io.flowcut.worker.output.LabelsAtRisk;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.report.HtmlReport;
 import io.flowcut.worker.report.OutputSummary;
@@ -46,6 +50,8 @@ import picocli.CommandLine.Option;
             "  flowcut demo --seed 7 --objects 2 --size 640x360 --out out/seven"
         })
 final class DemoCommand extends BaseCommand {
+    private static final String CLIP = "demo-clip";
+
     @Option(
             names = {"-o", "--out"},
             paramLabel = "DIR",
@@ -68,6 +74,9 @@ final class DemoCommand extends BaseCommand {
     private String size = DemoClip.Options.DEFAULT.width() + "x" + DemoClip.Options.DEFAULT.height();
 
     @Mixin
+    private ReplaceOption replace;
+
+    @Mixin
     private ConfigOptions config;
 
     @Mixin
@@ -76,10 +85,14 @@ final class DemoCommand extends BaseCommand {
     @Override
     public Integer call() {
         DemoClip clip = new DemoClip(checked(() -> DemoClip.Options.of(seed, frames, objects, size)));
-        DemoClipFolder folder = new DemoClipFolder(out.resolve("demo-clip"));
+        DemoClipFolder folder = new DemoClipFolder(out.resolve(CLIP));
         FlowCutConfig loaded = config.load(environment());
+        boolean again = holdsOnlyDemo();
+        OverwriteGuard guard = new OverwriteGuard(DiskFiles.FAST, Location.of(out), replace.wanted || again);
+        guard.requireAbsent(LabelsAtRisk.FILES);
+        guard.reserve("demo", List.of(CLIP), /* own= */ false);
         folder.write(clip);
-        LabelJob job = new LabelJob(List.of(folder.frames().toString()), "demo-" + seed);
+        LabelJob job = new LabelJob(List.of(folder.frames().toString()), "demo-" + seed).replacing(guard.replace());
         LabelJob.Labelled finished = run(job, loaded, out.toString(), EmbeddedService::new, output);
         if (loaded.pipeline().features().byNetwork()) {
             illustrate(Location.of(out), loaded);
@@ -104,6 +117,15 @@ final class DemoCommand extends BaseCommand {
         });
         reporter(output).printPage(finished);
         return ExitCode.of(summary.state());
+    }
+
+    /** Whether the output folder has labels, and only of a generated clip. */
+    private boolean holdsOnlyDemo() {
+        return StoredSummary.find(DiskFiles.FAST, Location.of(out))
+                .filter(run -> run.videos().stream()
+                        .allMatch(video ->
+                                Location.of(video.uri()).parent().name().equals(CLIP)))
+                .isPresent();
     }
 
     private void illustrate(Location folder, FlowCutConfig settings) {

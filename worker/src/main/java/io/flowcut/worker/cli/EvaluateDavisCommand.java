@@ -97,7 +97,7 @@ final class EvaluateDavisCommand extends BaseCommand {
         boolean fitsPalette = maxProposals >= 1 && maxProposals <= 254;
         require(fitsPalette, "--max-proposals: " + maxProposals + " is not allowed; allowed: 1 to 254");
         try (Predictions predictions = new Predictions()) {
-            evaluate(predictions);
+            output.evaluate(() -> output.writing(sheet, () -> evaluate(predictions)));
             predictions.pairing().notes().forEach(this::note);
         }
     }

@@ -85,6 +85,10 @@ final class EvaluateMotCommand extends BaseCommand {
 
     @Override
     void execute() {
+        output.evaluate(this::evaluate);
+    }
+
+    private void evaluate() {
         truthFirstFrame.ifPresent(first -> checkFirstFrame("--gt-first-frame", first));
         predictedFirstFrame.ifPresent(first -> checkFirstFrame("--pred-first-frame", first));
         MotOptions options =

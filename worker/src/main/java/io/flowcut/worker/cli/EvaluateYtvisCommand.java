@@ -43,6 +43,10 @@ final class EvaluateYtvisCommand extends BaseCommand {
 
     @Override
     void execute() {
+        output.evaluate(this::evaluate);
+    }
+
+    private void evaluate() {
         VisFile annotations = VisFile.open(truth);
         YtvisEvaluator.Result result;
         try (Predictions predictions = new Predictions()) {

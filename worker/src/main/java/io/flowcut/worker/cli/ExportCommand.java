@@ -10,6 +10,7 @@ import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.export.DatasetImages;
 import io.flowcut.activities.formats.export.Export;
 import io.flowcut.activities.formats.export.ExportFormat;
+import io.flowcut.activities.formats.export.ExportTarget;
 import io.flowcut.activities.formats.export.PolygonLoss;
 import io.flowcut.activities.formats.export.TableOptions;
 import io.flowcut.activities.objects.Outline;
@@ -91,6 +92,9 @@ final class ExportCommand extends BaseCommand {
             description =
                     "The file to write; a folder for formats of many files, and for several videos in cvat, mot, mots, tiff and mp4. It may be in S3, except for folders with frames.")
     private String out;
+
+    @Mixin
+    private ReplaceOption replace;
 
     @Mixin
     private SplitOption split;
@@ -290,7 +294,10 @@ final class ExportCommand extends BaseCommand {
     }
 
     private void write(Export export) {
-        long objects = format.write(export);
+        String part = video.orElse("") + "\n" + split.name().orElse("");
+        long objects = new ExportTarget(
+                        format, export, Output.root(place(given).toString()).toString(), part)
+                .write(replace.wanted);
         int videos = export.dataset().videos().size();
         printf("%d %s, %d objects -> %s%n", videos, videos == 1 ? "video" : "videos", objects, export.target());
         PolygonLoss loss = export.loss();

@@ -39,7 +39,7 @@ final class GenerateCommand extends BaseCommand {
             names = {"-o", "--out"},
             required = true,
             paramLabel = "DIR",
-            description = "Folder for the clips and their ground truth; it must not hold a run yet.")
+            description = "Folder for the clips and their ground truth.")
     private String out;
 
     @Option(names = "--clips", required = true, paramLabel = "N", description = "Number of clips.")
@@ -71,6 +71,9 @@ final class GenerateCommand extends BaseCommand {
     private String name;
 
     @Mixin
+    private ReplaceOption replace;
+
+    @Mixin
     private ConfigOptions config;
 
     @Mixin
@@ -82,8 +85,8 @@ final class GenerateCommand extends BaseCommand {
         require(Location.of(out).path().isPresent(), "--out: " + out + " is not a folder on this machine");
         Path folder = Path.of(out).toAbsolutePath().normalize();
         String dataset = name == null ? Objects.toString(folder.getFileName(), "clips") : name;
-        OutputSummary summary =
-                new GeneratedOutput(this::progress).run(generated, folder, dataset, config.load(environment()));
+        OutputSummary summary = new GeneratedOutput(this::progress)
+                .run(generated, folder, dataset, config.load(environment()), replace.wanted);
         Counts counts = summary.counts();
         Map<String, Object> json = ImmutableMap.of(
                 "state", summary.state(),

@@ -2,17 +2,13 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.WorkFolder;
-import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.jobs.client.LabelJob;
 import io.flowcut.worker.jobs.client.LearningJob;
 import io.flowcut.worker.jobs.client.PreviewJob;
-import io.flowcut.worker.jobs.inputs.EndangeredVideos;
 import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.service.EmbeddedService;
-import io.flowcut.workflows.Markdown;
-import io.flowcut.workflows.error.FlowCutException;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,10 +68,8 @@ class LabelCommand extends BaseCommand {
     @Mixin
     private AppendOption append;
 
-    @Option(
-            names = "--replace",
-            description = "Remove the labels of videos that the inputs lack, without asking on a terminal.")
-    private boolean replace;
+    @Mixin
+    private ReplaceOption replace;
 
     @Mixin
     private ConfigOptions config;
@@ -98,17 +92,14 @@ class LabelCommand extends BaseCommand {
         assignments.addAll(settings());
         FlowCutConfig given = config.load(environment(), assignments);
         FlowCutConfig loaded = withModel(given, storage -> Output.store(storage, out));
-        LabelJob job = new LabelJob(videos.inputs, name, /* replace= */ true, given.pipeline());
-        append.check(this, replace, learns(loaded));
-        if (!append.wanted && !replace && !preview && terminal().keyboard().isPresent()) {
-            confirmRemoval(EndangeredVideos.of(videos.inputs, out, loaded));
-        }
+        LabelJob job = new LabelJob(videos.inputs, name, replace.wanted, given.pipeline());
+        append.check(this, learns(loaded));
         if (learns(loaded)) {
             require(
                     !preview,
                     "--preview: learning takes as long for a sample; --prompts with --preview shows how your labels are read");
             loaded.training().checkSizes();
-            LearningJob learning = new LearningJob(job.inputs(), job.name(), out, /* replace= */ true);
+            LearningJob learning = new LearningJob(job.inputs(), job.name(), out, replace.wanted);
             LearningJob.Learned learned = run(learning, loaded, out, temporal.services(environment()), output);
 
             return reporter(output).report(learned);
@@ -127,17 +118,5 @@ class LabelCommand extends BaseCommand {
             note(VideoOptions.NOT_EVERY_INSTANCE);
         }
         return reporter(output).report(labelled);
-    }
-
-    private void confirmRemoval(List<String> ids) {
-        if (ids.isEmpty()) {
-            return;
-        }
-        note(out + " holds the labels of " + Markdown.count(ids.size(), "video") + " that the inputs lack: "
-                + CollectionChanges.firstOf(ids));
-        if (!terminal().confirms("remove them?")) {
-            throw FlowCutException.config(
-                    out + ": nothing was changed; --append keeps its videos, and adds the new ones");
-        }
     }
 }

@@ -40,6 +40,9 @@ final class ResultCommand extends BaseCommand {
     private double price;
 
     @Mixin
+    private ReplaceOption replace;
+
+    @Mixin
     private ConfigOptions config;
 
     @Mixin
@@ -67,7 +70,7 @@ final class ResultCommand extends BaseCommand {
 
     private int report(ResultReader result) {
         return switch (result.kind()) {
-            case LABELLING -> reporter(output).report(result.labelled(out));
+            case LABELLING -> reporter(output).report(result.labelled(out, replace.wanted));
             case ASSEMBLING -> {
                 new DatasetReporter(terminal(), output).report(result.output(), result.assembled());
                 yield ExitCode.DONE;

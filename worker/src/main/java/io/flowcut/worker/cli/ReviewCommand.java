@@ -18,12 +18,14 @@ import io.flowcut.activities.formats.export.DoubtfulTracks.Doubt;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.edits.PendingCorrections;
 import io.flowcut.worker.jobs.client.LabelJob;
 import io.flowcut.worker.jobs.ownership.JobOutput;
+import io.flowcut.worker.output.Output;
 import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.worker.review.Learner;
 import io.flowcut.worker.review.PublicUrl;
@@ -33,10 +35,12 @@ import io.flowcut.worker.service.StopSignal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -121,6 +125,9 @@ final class ReviewCommand extends BaseCommand {
     private Optional<String> end = Optional.empty();
 
     @Mixin
+    private ReplaceOption replace;
+
+    @Mixin
     private ConfigOptions config;
 
     @Override
@@ -201,10 +208,15 @@ final class ReviewCommand extends BaseCommand {
                 return;
             }
         }
-        LabelJob job = new LabelJob(inputs, output.name()).untracked();
+        LabelJob job =
+                new LabelJob(inputs, output.name()).replacing(replace.wanted).untracked();
         OutputSummary summary = run(job, settings, out, EmbeddedService::new, new OutputOptions())
                 .summary();
         summary.failures().forEach(failure -> note("skipped " + failure.message()));
+    }
+
+    private static String zipOf(LabelledVideo video) {
+        return video.name().replace('/', '_') + ".zip";
     }
 
     private void writeForCvat(String labels) throws InterruptedException {
@@ -222,11 +234,18 @@ final class ReviewCommand extends BaseCommand {
         Map<LabelledVideo, List<Doubt>> byVideo =
                 doubts.stream().collect(Collectors.groupingBy(Doubt::video, LinkedHashMap::new, Collectors.toList()));
         Path zips = SpelledPath.onDisk(Path.of(out));
-        OutputFolder folder = OutputFolder.of(zips.toAbsolutePath().normalize());
-        byVideo.forEach((video, found) -> {
-            String file = video.name().replace('/', '_') + ".zip";
-            CvatExport.writeForReview(dataset, video, found, folder, file);
-            println("-> " + zips.resolve(file));
+        Path place = zips.toAbsolutePath().normalize();
+        Map<String, String> results = byVideo.keySet().stream()
+                .collect(Collectors.toMap(
+                        ReviewCommand::zipOf, video -> "review\n" + Output.root(labels), (one, same) -> one));
+        Set<String> written = new HashSet<>();
+        OutputFolder folder = OutputFolder.of(place).telling(written::add);
+        new OverwriteGuard(DiskFiles.FAST, Location.of(place), replace.wanted).write(results, written, earlier -> {
+            byVideo.forEach((video, found) -> {
+                CvatExport.writeForReview(dataset, video, found, folder, zipOf(video));
+                println("-> " + zips.resolve(zipOf(video)));
+            });
+            return written;
         });
         CvatHistory.recordExport(DiskFiles.FAST, Location.of(path), run, dataset, byVideo.keySet(), this::note);
         if (doubts.isEmpty()) {

@@ -83,6 +83,9 @@ final class SelfTrainCommand extends BaseCommand {
     private boolean detach;
 
     @Mixin
+    private ReplaceOption replace;
+
+    @Mixin
     private OrderOptions order;
 
     @Mixin
@@ -98,7 +101,8 @@ final class SelfTrainCommand extends BaseCommand {
     public Integer call() {
         Optional<String> model = register.isBlank() ? Optional.empty() : Optional.of(register);
         RegisteredModels.checkName("--register", model);
-        var job = new SelfTrainingJob(videos.inputs, videos.name.orElseGet(JobOutput.of(out)::name), model);
+        var job = new SelfTrainingJob(
+                videos.inputs, videos.name.orElseGet(JobOutput.of(out)::name), model, replace.wanted);
         FlowCutConfig given = SelfTrainSettings.load(defaults -> config.load(environment(), defaults, settings()));
         Function<StorageConfig, StorageOptions> store =
                 storage -> detach ? storage.shared() : Output.store(storage, out);

@@ -47,8 +47,8 @@ final class SubmitCommand extends BaseCommand {
                             + " Stored results are reused.")
     private boolean again;
 
-    @Option(names = "--replace", description = "Replace the labels that an ended job has left in the output folder.")
-    private boolean replace;
+    @Mixin
+    private ReplaceOption replace;
 
     @Mixin
     private AppendOption append;
@@ -70,12 +70,12 @@ final class SubmitCommand extends BaseCommand {
         Submitter submitter = new Submitter(this, temporal, order.order(this), json.wanted);
         FlowCutConfig given = config.load(environment(), videos.settings());
         FlowCutConfig loaded = withModel(given, StorageConfig::shared);
-        append.check(this, replace, learns(loaded));
+        append.check(this, learns(loaded));
         JobOutput output = JobOutput.of(out);
         String name = videos.name.orElseGet(output::name);
         Job<?> job = learns(loaded)
-                ? new LearningJob(videos.inputs, name, out, replace)
-                : append.apply(new LabelJob(videos.inputs, name, replace, given.pipeline()));
+                ? new LearningJob(videos.inputs, name, out, replace.wanted)
+                : append.apply(new LabelJob(videos.inputs, name, replace.wanted, given.pipeline()));
         submitter.submit(job, loaded, out, again ? Submission.Existing.RUN_AGAIN : Submission.Existing.KEEP);
 
         if (!learns(loaded) && VideoOptions.suggestCompleteLabels(loaded.pipeline())) {

@@ -2,47 +2,25 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
-import io.flowcut.workflows.error.FlowCutException;
-import java.io.BufferedReader;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Where the program writes: results to standard output, everything else to standard error.
  *
  * @param interactive whether a person watches standard error
- * @param keyboard present where that person can answer a question
  */
-public record Terminal(PrintWriter out, PrintWriter err, boolean interactive, Optional<BufferedReader> keyboard) {
+public record Terminal(PrintWriter out, PrintWriter err, boolean interactive) {
     /** Whether the log has JSON lines. Here and not in {@link Logging}, which {@code --help} need not load. */
     static volatile boolean jsonLog;
 
     /** Whether lines of text begin with their time, as those of a worker do. */
     static volatile boolean timedLog;
-
-    /** One at which nobody is asked. */
-    public Terminal(PrintWriter out, PrintWriter err, boolean interactive) {
-        this(out, err, interactive, Optional.empty());
-    }
-
-    /** Asks the person at the keyboard, and takes anything but a yes for a no. */
-    boolean confirms(String question) {
-        err.print("flowcut: " + question + " [y/N] ");
-        err.flush();
-        try {
-            String answer = keyboard.orElseThrow().readLine();
-            return answer != null && answer.strip().matches("(?i)y|yes");
-        } catch (IOException e) {
-            throw FlowCutException.config("the answer cannot be read: " + e.getMessage(), e);
-        }
-    }
 
     /** Prints a result, with numbers in the same format in every locale. */
     void printf(String format, Object... values) {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  flowcut train --data out/dataset --out out/model",
-            "  flowcut train --data out/dataset --out out/model --rounds 2 --set training.steps=1000",
+            "  flowcut train --data out/dataset --out out/longer --rounds 2 --set training.steps=1000",
             "",
             "Exit codes: 0 done, 1 failed, 2 usage, 130/143 stopped."
         })
@@ -77,6 +77,9 @@ final class TrainCommand extends BaseCommand {
     private boolean detach;
 
     @Mixin
+    private ReplaceOption replace;
+
+    @Mixin
     private OrderOptions order;
 
     @Mixin
@@ -106,6 +109,7 @@ final class TrainCommand extends BaseCommand {
                 data,
                 name == null ? folderName : name,
                 model,
+                replace.wanted,
                 ofUser.settings().keySet(),
                 new RegisteredModels(environment()));
         tracking().artifactTrouble().ifPresent(this::note);

@@ -1,6 +1,9 @@
 package io.flowcut.worker.demo;
 
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
@@ -10,8 +13,10 @@ import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.jobs.inputs.Preparation;
+import io.flowcut.worker.output.LabelsAtRisk;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.Publication;
 import io.flowcut.worker.output.SummaryFacts;
@@ -23,13 +28,12 @@ import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntConsumer;
 
 /**
@@ -38,18 +42,25 @@ import java.util.function.IntConsumer;
  * @param finished told how many clips are done, from several threads
  */
 public record GeneratedOutput(IntConsumer finished) {
-    /** What {@code labelledBy} says of true labels. */
-    public static final String TRUTH = "truth";
 
     private static final String FRAMES = "frames";
 
-    /** @throws FlowCutException of type Storage when the folder holds frames or a run already, or cannot be written */
-    public OutputSummary run(GeneratedVideos.Clips clips, Path out, String name, FlowCutConfig config) {
+    /** @throws FlowCutException when the folder holds other frames or labels that may not be replaced, or cannot be written */
+    public OutputSummary run(
+            GeneratedVideos.Clips clips, Path out, String name, FlowCutConfig config, boolean replace) {
+        List<String> paths = new ArrayList<>(LabelsAtRisk.FILES);
+        paths.addAll(List.of(FRAMES, OutputNames.MASKS));
+        return new OverwriteGuard(DiskFiles.FAST, Location.of(out), replace)
+                .write(Maps.toMap(paths, path -> clips.toString()), Set.copyOf(paths), earlier -> {
+                    // Earlier frames would be labelled together with the new ones.
+                    DiskFiles.FAST.deleteAll(Location.of(out.resolve(FRAMES)));
+                    return write(clips, out, name, config);
+                });
+    }
+
+    private OutputSummary write(GeneratedVideos.Clips clips, Path out, String name, FlowCutConfig config) {
         Instant started = Instant.now();
-        if (Files.exists(out.resolve(FRAMES)) || Files.exists(out.resolve(OutputNames.SUMMARY))) {
-            throw FlowCutException.storage(
-                    out, "holds frames or a run already; name another folder", new IOException("in use"));
-        }
+
         Path frames = Output.localFolder(out.toString(), config.storage()).resolve(FRAMES);
         try (Storage storage = new Storage(config.storage().options(Output.defaultStore(out.toString())))) {
             return Publication.ofGenerated(
@@ -63,7 +74,7 @@ public record GeneratedOutput(IntConsumer finished) {
                     () -> new SummaryFacts(
                             name,
                             config,
-                            Provenance.of(TRUTH),
+                            Provenance.GROUND_TRUTH,
                             Preparation.promptsPath(config.pipeline()),
                             0,
                             List.of(),
@@ -86,6 +97,7 @@ public record GeneratedOutput(IntConsumer finished) {
         ArtifactRef recorded = new Outcomes(store).append(new OutcomesRequest(Optional.empty(), outcomes));
         AssembleRequest request = new AssembleRequest(name, recorded, config, output);
         CheckedTracks checked = new CheckedTracks(storage.files(), output, store, recorded);
-        return new DatasetAssembly(store, names).process(request, Provenance.of(TRUTH), folder, checked, frames -> {});
+        return new DatasetAssembly(store, names)
+                .process(request, Provenance.GROUND_TRUTH, folder, checked, frames -> {});
     }
 }

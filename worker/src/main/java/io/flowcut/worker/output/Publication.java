@@ -165,6 +165,9 @@ public final class Publication {
     private OutputSummary publish(OutputSnapshot base, Staging staging, DatasetResult result, OutputManifest manifest) {
         LabelDigests digests = staging.digests(writer.progress());
         requireResult(digests, result);
+        if (labels.opened().guarded()) {
+            LabelsAtRisk.checkCommit(output.storage(), root, base, new Outcomes(store).labelled(result.outcomes()));
+        }
         List<Warning> ofArena = new KeptArena(files, root)
                 .stage(request.config(), new Outcomes(store).labelled(result.outcomes()), staging);
         SummaryFacts facts = SummaryFacts.ofJob(labels.opened(), output, Instant.now());
@@ -301,16 +304,17 @@ public final class Publication {
             return Commit.Masks.ofVideos(namesIn(files, staging.place()), removed.get());
         }
         Set<String> present = namesIn(files, staging.root());
-        Optional<Set<String>> ours = Optional.of(staging.root())
-                .filter(any -> !present.isEmpty())
-                .flatMap(root -> KnownVideos.read(files, root))
-                .map(known -> Sets.union(known.ids(), base.idsInTheFiles()));
-        if (ours.isEmpty() || ours.get().containsAll(present)) {
+        if (present.isEmpty()) {
+            return Commit.Masks.ALL;
+        }
+        Set<String> ours = Sets.union(
+                KnownVideos.read(files, staging.root()).map(KnownVideos::ids).orElse(Set.of()), base.idsInTheFiles());
+        if (ours.containsAll(present)) {
             return Commit.Masks.ALL;
         }
         Set<String> now =
                 Streams.stream(videos).map(VideoResult::videoId).collect(Collectors.toCollection(TreeSet::new));
-        return Commit.Masks.ofVideos(now, Sets.difference(Sets.intersection(present, ours.get()), now));
+        return Commit.Masks.ofVideos(now, Sets.difference(Sets.intersection(present, ours), now));
     }
 
     private static Set<String> namesIn(FileSystem files, Location folder) {

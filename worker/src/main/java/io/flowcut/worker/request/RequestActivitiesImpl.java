@@ -158,7 +158,8 @@ final class RequestActivitiesImpl implements RequestActivities {
 
     @Override
     public AssemblyRequest openAssembly(Object request) {
-        return asJob(progress -> new AssemblyOpener(RequestReader.read(request, AssembleRequest.class)).read());
+        return asJob(progress ->
+                new AssemblyOpener(RequestReader.read(request, AssembleRequest.class)).read(storage.files()));
     }
 
     @Override
@@ -180,8 +181,11 @@ final class RequestActivitiesImpl implements RequestActivities {
             String dataset = new JobOutput(Places.requireShared(asked.dataset())).uri();
             TrainingConfig config = ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
                     .training();
-            return new TrainingOpener(name, dataset, output, asked.registerAs(), knowsAttributes())
+            Opening<TrainingRequest> opening = new TrainingOpener(
+                            name, dataset, output, asked.registerAs(), knowsAttributes())
                     .read(config, ConfigLoader.keysOfRequest(asked.settings()), registry(), storage);
+            return new Opening<>(
+                    opening.folder(), () -> TrainingOpener.reserve(opening.open(), asked.replace(), storage.files()));
         });
     }
 }

@@ -21,9 +21,7 @@ import io.flowcut.worker.endtoend.CameraClips;
 import io.flowcut.worker.endtoend.Outputs;
 import io.flowcut.worker.service.FaultyMount;
 import io.flowcut.worker.service.ProgramProcess;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +30,6 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -205,7 +202,7 @@ class CollectionTest extends CommandTest {
         clip("videos/b", 2);
         labelled("videos", "--append");
         assertThat(warnings()).contains("replaced the labels of 1 video whose content has changed: b");
-        labelled("moved", "--append", "--end", "40f");
+        labelled("moved", "--append", "--replace", "--end", "40f");
         assertThat(out.toString()).contains("added 0 videos, replaced 1 and kept 1");
         assertThat(ids()).containsExactly("a", "b");
         assertThat(folder.resolve("out/masks/a").toFile().list()).hasSize(40);
@@ -225,7 +222,9 @@ class CollectionTest extends CommandTest {
 
         Files.delete(expired);
         Files.write(copied, Arrays.copyOf(Files.readAllBytes(copied), 900));
-        assertThat(label("videos", "--layout", layout)).as("%s", err).isEqualTo(3);
+        assertThat(label("videos", "--layout", layout, "--replace"))
+                .as("%s", err)
+                .isEqualTo(3);
 
         assertThat(ids()).containsExactly("b", "c");
         assertThat(tracks("c")).isEqualTo(tracks);
@@ -236,21 +235,6 @@ class CollectionTest extends CommandTest {
                         "removed the labels of 1 video that the inputs lack, which --append would have kept: a",
                         "kept the earlier labels of 1 skipped video: c");
         assertThat(textOf(OutputNames.TRACKING)).contains("flowcut.warnings", "would have kept: a");
-    }
-
-    @Test
-    void aPersonAtATerminalIsAskedBeforeLabelsAreRemoved() throws Exception {
-        clip("day1/cam", 0);
-        clip("day2/cam", 1);
-        keyboard = Optional.of(new BufferedReader(new StringReader("\nyes\n")));
-        labelled("day1");
-
-        assertThat(label("day2")).isNotZero();
-        assertThat(err.toString()).contains("1 video that the inputs lack: cam", "[y/N]", "nothing was changed");
-        assertThat(json("out/run.json").at("/videos/0/uri").asText()).endsWith("day1/cam.mp4");
-
-        labelled("day2");
-        assertThat(out.toString()).contains("warning: removed the labels of 1 video");
     }
 
     @Test
@@ -439,6 +423,7 @@ class CollectionTest extends CommandTest {
                 path("videos"),
                 "--out",
                 path("out"),
+                "--replace",
                 "--end",
                 "40f",
                 "--set",

@@ -10,7 +10,6 @@ import io.flowcut.activities.testing.TestData;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.service.Pipeline;
 import io.flowcut.worker.service.StandardPipeline;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,15 +28,12 @@ abstract class CommandTest {
     Map<String, String> environment = Map.of();
     Pipeline pipeline = new StandardPipeline(Map.of());
 
-    /** What a person types, where there is one. */
-    Optional<BufferedReader> keyboard = Optional.empty();
-
     @TempDir
     Path folder;
 
     /** The exit code of a command line. */
     final int run(String... arguments) {
-        Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err), false, keyboard);
+        Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err), false);
         return new FlowCut(terminal, environment, pipeline).run(arguments);
     }
 

@@ -39,8 +39,9 @@ class ExportCommandTest extends CommandTest {
         assertThat(folder.resolve("videos/seed5-00001.mp4")).isNotEmptyFile();
         assertThat(export("yolo", "yolo")).as(err.toString()).isZero();
         assertThat(out.toString()).contains("mean IoU with the masks 0.9");
+        Files.writeString(folder.resolve("yolo/notes.txt"), "the user's");
         assertThat(export("yolo", "yolo")).isEqualTo(ExitCode.USAGE);
-        assertThat(err.toString()).contains("holds files already");
+        assertThat(err.toString()).contains("notes.txt", "--replace");
         String[] one = {"export", path("labels"), "--video", "seed5-00001", "--format", "yolo", "--out", path("one")};
         assertThat(run(one)).as(err.toString()).isZero();
         assertThat(folder.resolve("one/data.yaml")).content().contains("val: images/train\n");
@@ -68,7 +69,7 @@ class ExportCommandTest extends CommandTest {
         }
         assertThat(export("yolo", "yolo")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("a_b: another frame is called a_b_1 as well");
-        assertThat(folder.resolve("yolo")).isEmptyDirectory();
+        assertThat(folder.resolve("yolo")).doesNotExist();
     }
 
     /** Datumaro, supervision, traccuracy, Label Studio's SDK, pandas, DuckDB and movement, in the versions of .ci/readers.txt. */
@@ -109,8 +110,8 @@ class ExportCommandTest extends CommandTest {
         for (String mask : List.of("long/pen/0", "long/pen/1", "long/tank/0", "short/pen/0", "again/pen/own")) {
             write(mask + ".png", 2, 1, 0);
         }
-        succeed("export", path("long"), "--format=davis", "--out", path("again"));
-        succeed("export", path("short"), "--format=davis", "--out", path("again"));
+        succeed("export", path("long"), "--format=davis", "--out", path("again"), "--replace");
+        succeed("export", path("short"), "--format=davis", "--out", path("again"), "--replace");
         assertThat(folder.resolve("again/pen").toFile().list()).containsExactlyInAnyOrder("0.png", "own.png");
         assertThat(err.toString()).contains("not of this export: pen/own.png, tank/");
     }

@@ -61,7 +61,7 @@ class GenerateCommandTest extends CommandTest {
     }
 
     @Test
-    void theSameSeedGivesTheSameBytesAndNoFolderIsWrittenTwice() throws IOException {
+    void theSameSeedGivesTheSameBytesAndAnotherSeedDoesNotOverwriteThem() throws IOException {
         assertThat(generate("a", 7)).isZero();
         assertThat(generate("again", 7)).isZero();
         assertThat(folder.resolve("again/annotations.json"))
@@ -69,8 +69,8 @@ class GenerateCommandTest extends CommandTest {
         assertThat(folder.resolve("again/frames/seed7-00001/00003.png"))
                 .hasSameBinaryContentAs(folder.resolve("a/frames/seed7-00001/00003.png"));
         String before = Files.readString(folder.resolve("a/run.json"));
-        assertThat(generate("a", 8)).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).contains("holds frames or a run already");
+        assertThat(generate("a", 8)).isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString()).contains("--replace");
         assertThat(folder.resolve("a/run.json")).hasContent(before);
     }
 

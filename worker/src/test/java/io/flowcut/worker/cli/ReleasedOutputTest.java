@@ -445,7 +445,7 @@ class ReleasedOutputTest extends CommandTest {
 
     /** The masks of each track, in any layout. */
     private List<JsonNode> exportedMasks(String labels) throws IOException {
-        succeed("export", path(labels), "--format", "ytvis", "--out", path("exported.json"));
+        succeed("export", path(labels), "--format", "ytvis", "--out", path("exported.json"), "--replace");
         return json("exported.json").findValues("segmentations");
     }
 

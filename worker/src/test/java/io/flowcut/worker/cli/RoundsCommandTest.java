@@ -73,6 +73,7 @@ class RoundsCommandTest extends CommandTest {
                 "--out",
                 path("training"),
                 "--rounds=2",
+                "--replace",
                 "--set=rounds.minConfidence=0");
 
         String trained = json("dataset/train.json").at("/videos/0/source_video").asText();

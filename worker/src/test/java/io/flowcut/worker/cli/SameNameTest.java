@@ -30,7 +30,7 @@ class SameNameTest extends CommandTest {
     }
 
     private void label(String out) {
-        succeed("label", path("videos"), "--out", path(out), "--set", "features.model=motion");
+        succeed("label", path("videos"), "--out", path(out), "--replace", "--set", "features.model=motion");
     }
 
     private void move(String from, String to) throws IOException {

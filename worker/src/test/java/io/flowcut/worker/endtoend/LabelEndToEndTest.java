@@ -183,7 +183,7 @@ class LabelEndToEndTest {
         Map<String, String> good = Outputs.labelDigests(out);
         assertThat(good).isNotEmpty();
 
-        Outputs.Run bad = Outputs.label(empty, out);
+        Outputs.Run bad = Outputs.label(empty, out, "--replace");
         assertThat(bad.exitCode()).isEqualTo(1);
         assertThat(bad.err().lines().reduce("", (first, second) -> second))
                 .startsWith("flowcut: ")

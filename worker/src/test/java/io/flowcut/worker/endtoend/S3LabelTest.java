@@ -110,14 +110,14 @@ class S3LabelTest {
         assertThat(server.keys("out/masks")).hasSize(3);
 
         Files.writeString(server.file("in/broken.mp4"), "no video");
-        Outputs.Run failed = label(BUCKET + "/in/broken.mp4", BUCKET + "/out");
+        Outputs.Run failed = label(BUCKET + "/in/broken.mp4", BUCKET + "/out", "--replace");
         assertThat(failed.exitCode()).isEqualTo(1);
         assertThat(failed.err()).contains(BUCKET + "/in/broken.mp4");
         assertThat(Outputs.labelDigests(server.file("out"))).isEqualTo(first);
         assertThat(server.keys("out/run.json")).hasSize(1);
 
         Files.delete(server.file(server.keys("in/clip/").get(2)));
-        Outputs.Run shorter = label(BUCKET + "/in/clip", BUCKET + "/out");
+        Outputs.Run shorter = label(BUCKET + "/in/clip", BUCKET + "/out", "--replace");
         assertThat(shorter.exitCode()).as(shorter.err()).isZero();
         assertThat(server.keys("out/masks")).hasSize(2);
     }

@@ -92,7 +92,8 @@ final class ObservedRun {
                                 "observed",
                                 System.currentTimeMillis(),
                                 /* untracked= */ true,
-                                List.of()));
+                                List.of(),
+                                /* guarded= */ false));
                 return job.getResult(LabelResult.class);
             } finally {
                 factory.shutdown();

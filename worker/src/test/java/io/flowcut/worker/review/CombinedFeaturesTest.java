@@ -217,7 +217,7 @@ class CombinedFeaturesTest {
         parts = ids.subList(0, 1 + random.nextInt(3)).stream().map(this::part).toList();
         Files.write(path("list.jsonl"), parts.stream().map(Part::line).toList());
         List<String> command =
-                new ArrayList<>(List.of("label", path("list.jsonl").toString(), "--out", out()));
+                new ArrayList<>(List.of("label", path("list.jsonl").toString(), "--replace", "--out", out()));
         for (String setting :
                 List.of("features.model=motion", "matching.minTrackFrames=2", "storage.scratch=" + path("scratch"))) {
             command.addAll(List.of("--set", setting));

@@ -120,8 +120,8 @@ class DatasetScaleTest {
                             .setWorkflowId("scale")
                             .build());
             long start = System.nanoTime();
-            OpenedLabels opened =
-                    new OpenedLabels(request, request.output(), "scale", 0, /* untracked= */ true, List.of());
+            OpenedLabels opened = new OpenedLabels(
+                    request, request.output(), "scale", 0, /* untracked= */ true, List.of(), /* guarded= */ false);
             String firstRun = workflow.start(Map.of(), opened).getRunId();
             workflow.getResult(Object.class);
             DatasetResult result = assembled.get();

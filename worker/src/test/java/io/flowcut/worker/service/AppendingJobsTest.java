@@ -69,7 +69,7 @@ class AppendingJobsTest {
             assertThat(Json.COMPACT.readTree(result.lastLine()).get("videos").asInt())
                     .isEqualTo(1);
 
-            assertThat(cluster.result(cluster.submit(monday, "--append", "--end", "40f"))
+            assertThat(cluster.result(cluster.submit(monday, "--append", "--replace", "--end", "40f"))
                             .exitCode())
                     .isZero();
             for (int round = 0; round < 2; round++) {

@@ -1,6 +1,5 @@
 package io.flowcut.workflows.api;
 
-import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.upgrade.Added;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,7 @@ import java.util.Optional;
  * @param output folder for the labels, by an absolute path or a URI
  * @param settings those that differ from the defaults, such as {@code matching.minTrackFrames}
  * @param name name of the dataset; empty: that of the output folder
- * @param replace whether the labels of another request in the output folder may be written over
+ * @param replace whether the job may remove labels, and write over the labels of another request or other files in the output folder
  * @param append whether the videos are added to those of the output folder, whichever request has labelled these
  */
 public record LabelRequest(
@@ -28,9 +27,6 @@ public record LabelRequest(
         inputs = Given.list(inputs, "inputs");
         output = Given.text(output, "output");
         settings = Given.settings(settings);
-        if (replace && append) {
-            throw FlowCutException.config("append: cannot be combined with replace");
-        }
     }
 
     /** A request whose output holds its videos alone. */
@@ -51,6 +47,6 @@ public record LabelRequest(
 
     /** This request, with the videos added to those of the output folder. */
     public LabelRequest appending() {
-        return new LabelRequest(inputs, output, settings, name, /* replace= */ false, /* append= */ true);
+        return new LabelRequest(inputs, output, settings, name, replace, /* append= */ true);
     }
 }

@@ -27,6 +27,7 @@ public interface RequestActivities {
      * @param startedMillis when it was opened, in milliseconds since 1970
      * @param untracked whether MLflow is not told of it, as of a preview
      * @param aliases further ids of the same labelling, since commands and requests name it differently
+     * @param guarded whether its commit must keep every video of the output, since the job was not told to replace labels
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record OpenedLabels(
@@ -35,18 +36,19 @@ public interface RequestActivities {
             String job,
             long startedMillis,
             @Added boolean untracked,
-            @Added List<String> aliases) {
+            @Added List<String> aliases,
+            @Added boolean guarded) {
         public OpenedLabels {
             aliases = aliases == null ? List.of() : List.copyOf(aliases);
         }
 
         public OpenedLabels(DatasetRequest request, String output, String job, long startedMillis) {
-            this(request, output, job, startedMillis, /* untracked= */ false, List.of());
+            this(request, output, job, startedMillis, /* untracked= */ false, List.of(), /* guarded= */ false);
         }
 
         /** These labels with other videos left to do. */
         OpenedLabels with(DatasetRequest rest) {
-            return new OpenedLabels(rest, output, job, startedMillis, untracked, aliases);
+            return new OpenedLabels(rest, output, job, startedMillis, untracked, aliases, guarded);
         }
     }
 

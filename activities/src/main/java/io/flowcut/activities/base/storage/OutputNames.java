@@ -73,8 +73,8 @@ public final class OutputNames {
 
     /** What was exported to the folder, a name a line. */
     public static final String EXPORTS = OWN + "/exports";
-    /** The exported files that lie in folders below this one, a path a line. */
-    public static final String EXPORTED_FILES = OWN + "/exported-files";
+    /** Which result each file belongs to that is not a label, such as an export, a dataset or a model. */
+    public static final String WRITTEN = OWN + "/written.json";
 
     /** A file for the job that owns the folder now, and for each that is asking for it. */
     public static final String CLAIMS = OWN + "/claims";

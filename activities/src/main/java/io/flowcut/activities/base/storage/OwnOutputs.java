@@ -14,6 +14,7 @@ import org.apache.commons.lang3.StringUtils;
  * in a folder where a run was at work. What was exported is listed in {@code .flowcut/exports} beside it, a name a line.
  */
 public final class OwnOutputs {
+
     private static final Set<String> OF_RUNS = Set.of(
             OutputNames.MASKS,
             "samples",
@@ -37,7 +38,8 @@ public final class OwnOutputs {
     public static Set<String> among(FileSystem files, Location folder, Collection<String> names) {
         boolean marked = names.contains(OutputNames.OWN);
         Set<String> own = new HashSet<>(marked ? exports(files, folder) : Set.of());
-        boolean run = marked || names.contains(OutputNames.SUMMARY);
+        boolean run = names.contains(OutputNames.SUMMARY)
+                || (marked && names.stream().anyMatch(OF_RUNS::contains) && !hasOnlyExports(files, folder));
         for (String name : names) {
             if ((run && OF_RUNS.contains(name)) || ARTIFACT.matcher(name).matches()) {
                 own.add(name);
@@ -49,6 +51,16 @@ public final class OwnOutputs {
     /** Whether a name in a folder says that this program was at work there. */
     public static boolean isMark(String name) {
         return name.equals(OutputNames.OWN) || name.equals(OutputNames.SUMMARY);
+    }
+
+    /** An export into a folder does not make the user's {@code masks} or {@code samples} beside it the outputs of a run. */
+    private static boolean hasOnlyExports(FileSystem files, Location folder) {
+        Set<String> paths = new HashSet<>();
+        files.list(
+                folder.resolve(OutputNames.OWN),
+                entry -> paths.add(entry.location().in(folder)));
+        return !paths.isEmpty()
+                && Set.of(OutputNames.EXPORTS, OutputNames.WRITTEN).containsAll(paths);
     }
 
     private static Set<String> exports(FileSystem files, Location folder) {

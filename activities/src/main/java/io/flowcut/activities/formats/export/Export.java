@@ -3,9 +3,10 @@ package io.flowcut.activities.formats.export;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.OwnOutputs;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -14,7 +15,6 @@ import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -32,7 +32,7 @@ import java.util.function.ToLongFunction;
  * @param target a file or a folder, as the user named it
  * @param every frames from one keyframe to the next, in formats that have keyframes
  * @param notes what the format could not hold, a line each
- * @param written the paths of the files in the target folder
+ * @param written the paths of the files in the target folder, or in the folder of the target file
  */
 public record Export(
         LabelledDataset dataset,
@@ -44,6 +44,8 @@ public record Export(
         PolygonLoss loss,
         List<String> notes,
         Set<String> written) {
+    private static final String STAGING = OutputNames.OWN + "/export";
+
     /** Opens the frames of the dataset for as long as a format reads them. */
     public interface Images {
         long with(ToLongFunction<DatasetImages> reader);
@@ -91,7 +93,7 @@ public record Export(
 
     /** The folder that the target lies in. */
     OutputFolder around() {
-        return OutputFolder.ofExports(files, target.parent());
+        return OutputFolder.ofExports(files, target.parent()).telling(written::add);
     }
 
     void note(String line) {
@@ -138,24 +140,39 @@ public record Export(
         return writer.write(videos.get(0), around(), target.name());
     }
 
-    /** The target is an empty folder, since images of an earlier export would pass for a part of this one. */
+    /**
+     * The target is a folder on a disk. The export is staged, and each of its folders then replaces an earlier one as a whole, since earlier images would pass for a
+     * part of it.
+     */
     long toImageFolder(ToLongBiFunction<DatasetImages, OutputFolder> writer) {
-        Path out = out();
+        Location out = Location.of(out());
+        Location staging = out.resolve(STAGING);
         return images.with(opened -> {
-            String[] earlier = out.toFile().list();
-            if (earlier != null && earlier.length > 0) {
-                throw FlowCutException.config("--out: " + target + " holds files already; name another folder");
-            }
+            // A killed export may have left it.
+            files.deleteAll(staging);
             try {
-                return writer.applyAsLong(opened, OutputFolder.ofExports(files, Location.of(out)));
-            } catch (RuntimeException e) {
-                // The same command would refuse what this one has left, as after a full disk.
-                if (Files.isDirectory(out)) {
-                    DiskFiles.FAST.list(Location.of(out), left -> DiskFiles.FAST.deleteAll(left.location()));
-                }
-                throw e;
+                Set<String> staged = ConcurrentHashMap.newKeySet();
+                long objects = writer.applyAsLong(
+                        opened, OutputFolder.of(out().resolve(STAGING)).telling(staged::add));
+                written.addAll(staged);
+                List<FileSystem.Entry> entries = new ArrayList<>();
+                files.list(staging, entries::add);
+                entries.forEach(entry -> publish(entry, out));
+                return objects;
+            } finally {
+                files.deleteAll(staging);
             }
         });
+    }
+
+    private void publish(FileSystem.Entry staged, Location out) {
+        String name = staged.location().name();
+        OwnOutputs.exported(files, out, staged.folder() ? name + "/" : name);
+        if (staged.folder()) {
+            files.replaceFolder(staged.location(), out.resolve(name), () -> {});
+        } else {
+            files.move(staged, out.resolve(name));
+        }
     }
 
     boolean hasIgnoredPixels() {

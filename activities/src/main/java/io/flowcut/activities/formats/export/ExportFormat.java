@@ -68,7 +68,7 @@ public enum ExportFormat {
      */
     public long write(Export export) {
         long objects = writer.applyAsLong(export);
-        EarlierExports.clear(export);
+
         if (unlabelled == Unlabelled.WARNS) {
             export.noteUnlabelledFrames("coco, yolo and davis leave them out");
         }

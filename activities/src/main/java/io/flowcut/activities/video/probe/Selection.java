@@ -133,6 +133,11 @@ public record Selection(VideoSource source, ArtifactStore store) {
         return regions;
     }
 
+    /** The pixels that are outside the region, or are to be ignored. */
+    public Rle leftOut(FrameSize size) {
+        return Rle.encode(pixels(size)).inverted();
+    }
+
     private BinaryMask pixels(FrameSize size) {
         BinaryMask wanted = BinaryMask.empty(size.width(), size.height());
         List<String> region = FootageConfig.shapes(source.settings().region());

@@ -23,7 +23,7 @@ import java.util.Optional;
  *
  * @param labels output folders of labellings and annotated datasets, or their URIs
  */
-public record AssemblyJob(List<String> labels, String name) implements Job<AssemblyResult> {
+public record AssemblyJob(List<String> labels, String name, boolean replace) implements Job<AssemblyResult> {
     private static final String MISSING = "no such folder; expected the output folder of flowcut label, or a dataset";
 
     public AssemblyJob {
@@ -39,8 +39,11 @@ public record AssemblyJob(List<String> labels, String name) implements Job<Assem
                 .map(given -> Places.checkedUri(given, Files::exists, MISSING))
                 .toList();
         AssembleRequest asked = new AssembleRequest(
-                uris, session.output().uri(), settings(session.config().assembly()), Optional.of(name));
-        AssemblyRequest opened = new AssemblyOpener(asked).request();
+                uris, session.output().uri(), settings(session.config().assembly()), Optional.of(name), replace);
+        AssemblyOpener opener = new AssemblyOpener(asked);
+        AssemblyRequest opened = opener.request();
+        session.admission().claim(WorkflowIds.assembly(opened), JobKind.ASSEMBLING);
+        opener.reserve(opened, session.storage().files());
         WorkflowOptions shown = Submission.shown(
                 WorkflowIds.assembly(opened),
                 "Assemble the training dataset",

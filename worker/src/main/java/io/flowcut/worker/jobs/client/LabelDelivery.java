@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.JobRun;
@@ -16,6 +17,7 @@ import io.flowcut.worker.jobs.temporal.Executions;
 import io.flowcut.worker.jobs.temporal.JobHistory;
 import io.flowcut.worker.jobs.tracking.RunUpdater;
 import io.flowcut.worker.output.JobKind;
+import io.flowcut.worker.output.LabelsAtRisk;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.Publication;
 import io.flowcut.worker.output.SummaryReader;
@@ -42,7 +44,7 @@ record LabelDelivery(
     private static final Logger LOG = LoggerFactory.getLogger(LabelDelivery.class);
 
     /** @param copy folder, or {@code s3://bucket/prefix}, that the labels are copied to, or were moved to */
-    LabelJob.Labelled deliver(Optional<String> copy) {
+    LabelJob.Labelled deliver(Optional<String> copy, boolean replace) {
         StagedLabels labels = new JobHistory(service.client(), run()).labels();
         Location written = Location.of(labels.opened().output());
         Location wanted = copy.map(Output::root).orElse(written);
@@ -66,8 +68,8 @@ record LabelDelivery(
             return new LabelJob.Labelled(own, report, wanted, Optional.empty());
         }
         LocalProgress local = new LocalProgress(listener::note);
-        OutputSummary summary =
-                published.orElseGet(() -> local.during("publishing", () -> copy(labels, wanted, local.progress())));
+        OutputSummary summary = published.orElseGet(
+                () -> local.during("publishing", () -> copy(labels, wanted, replace, local.progress())));
         Optional<String> page = labels.opened().untracked()
                 ? Optional.empty()
                 : track(wanted, summary, published.isEmpty() || !wanted.equals(written));
@@ -83,7 +85,7 @@ record LabelDelivery(
     }
 
     /** Copies the labels of the job, and writes their run.json and their report beside them. */
-    private OutputSummary copy(StagedLabels labels, Location wanted, StepProgress progress) {
+    private OutputSummary copy(StagedLabels labels, Location wanted, boolean replace, StepProgress progress) {
         Location written = Location.of(labels.opened().output());
         if (!new JobOutput(written).hasLabels(files)) {
             throw gone(written);
@@ -97,9 +99,12 @@ record LabelDelivery(
             Output output = new Output(config, wanted.toString(), storage);
             storage.check(wanted);
             admission.claim(id, JobKind.LABELLING);
+            Output source = new Output(config, written.toString(), storage);
+            OverwriteGuard guard = new OverwriteGuard(files, wanted, replace);
+            guard.requireAbsent(LabelsAtRisk.FILES);
+            guard.requireAbsent(LabelsAtRisk.masksOf(source.snapshot().idsInTheFiles().stream()));
 
-            OutputSummary summary = Publication.copy(
-                    new Output(config, written.toString(), storage), output, labels, ended(), progress);
+            OutputSummary summary = Publication.copy(source, output, labels, ended(), progress);
             // An evaluation of the copy belongs to the job's run too.
             files.list(
                     written.resolve(OutputNames.TRACKING),

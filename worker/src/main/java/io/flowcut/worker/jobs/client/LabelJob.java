@@ -18,13 +18,14 @@ import io.temporal.client.WorkflowOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
  * Labels videos for a command, by the method or by a trained model. The command opens the request itself, so that a wrong input is refused at once.
  *
  * @param inputs folders of frames, video files, folders of such, or manifests, on disks or in S3
- * @param replace whether the labels of another run may be written over
+ * @param replace whether the job may remove labels, and write over those of another request or other files
  * @param append whether the output keeps its other videos
  * @param tracked whether MLflow is told of it
  * @param given the settings as the user gave them, where the command has looked up a model of the registry since
@@ -43,17 +44,20 @@ public record LabelJob(
         inputs = List.copyOf(inputs);
     }
 
-    /** A job that replaces any earlier labels. */
     public LabelJob(List<String> inputs, String name) {
-        this(inputs, name, /* replace= */ true, /* append= */ false, /* tracked= */ true, Optional.empty());
+        this(inputs, name, /* replace= */ false, /* append= */ false, /* tracked= */ true, Optional.empty());
     }
 
     public LabelJob(List<String> inputs, String name, boolean replace, PipelineConfig given) {
         this(inputs, name, replace, /* append= */ false, /* tracked= */ true, Optional.of(given));
     }
 
+    public LabelJob replacing(boolean wanted) {
+        return new LabelJob(inputs, name, wanted, append, tracked, given);
+    }
+
     public LabelJob appending() {
-        return new LabelJob(inputs, name, /* replace= */ false, /* append= */ true, tracked, given);
+        return new LabelJob(inputs, name, replace, /* append= */ true, tracked, given);
     }
 
     public LabelJob untracked() {
@@ -74,9 +78,11 @@ public record LabelJob(
         PipelineConfig asRequested = ConfigLoader.ofRequest(
                         settings(session, given.orElse(resolved)), PipelineConfig.DEFAULT)
                 .pipeline();
-        OpenedLabels opened = labels(session)
-                .open(asRequested, resolved, id -> session.admission().claim(id, JobKind.LABELLING));
-        return submission(session, opened, result -> result.labelled(Optional.empty()));
+        Consumer<String> claim = id -> session.admission().claim(id, JobKind.LABELLING);
+        OpenedLabels opened = session.worker().isPresent()
+                ? labels(session).openToRelabel(asRequested, resolved, claim)
+                : labels(session).open(asRequested, resolved, claim);
+        return submission(session, opened, ResultReader::labelled);
     }
 
     @Override
@@ -93,7 +99,13 @@ public record LabelJob(
         DatasetRequest request = found.request();
         String id = found.job();
         OpenedLabels opened = new OpenedLabels(
-                request, found.output(), id, session.started().toEpochMilli(), !tracked, found.aliases());
+                request,
+                found.output(),
+                id,
+                session.started().toEpochMilli(),
+                !tracked,
+                found.aliases(),
+                found.guarded());
         boolean overwritten = session.service().durable() && wasOverwritten(session, id);
         // A shell may have expanded a pattern into more paths than a history takes; the list in the store then stands
         // for them.

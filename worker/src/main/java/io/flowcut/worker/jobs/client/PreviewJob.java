@@ -3,10 +3,12 @@ package io.flowcut.worker.jobs.client;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.activities.propose.prompts.PromptSheet;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.jobs.inputs.Preparation;
+import io.flowcut.worker.output.LabelsAtRisk;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -21,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,7 @@ public record PreviewJob(LabelJob whole) implements Job<PreviewJob.Previewed> {
         Preparation preparation = session.preparation();
         FileSystem files = session.storage().files();
         Location output = session.output().place();
+        reserve(files, output);
         Preparation.Inputs inputs = preparation.resolve(whole.inputs(), config, new KnownVideos());
         Preparation.Prepared found = preparation.withPrompts(inputs, config);
         found.keepSummaries(files, output);
@@ -87,14 +89,26 @@ public record PreviewJob(LabelJob whole) implements Job<PreviewJob.Previewed> {
             session.notes().accept("the prompts on their frames: " + drawn);
         }
         Instant submitted = Instant.now();
-        OpenedLabels opened = whole.labels(session).openFound(chosen, inputs.unused(), config);
+        OpenedLabels opened = whole.replacing(true).labels(session).openFound(chosen, inputs.unused(), config);
         return whole.untracked().submission(session, opened, result -> {
-            LabelJob.Labelled sample = result.labelled(Optional.empty());
+            LabelJob.Labelled sample = result.labelled();
             double seconds = sample.summary().seconds()
                     - Duration.between(session.started(), submitted).toMillis() / 1e3;
             double estimate = seconds * frames / sample.summary().counts().frames();
             return new Previewed(sample, all.size(), frames, all.size() <= COUNTED, estimate);
         });
+    }
+
+    /** A preview replaces the one before. Unlike other outputs of a job, previews record no ids of videos. */
+    private void reserve(FileSystem files, Location output) {
+        List<String> paths = new ArrayList<>(LabelsAtRisk.FILES);
+        paths.addAll(List.of(OutputNames.MASKS, OutputNames.PROMPTS_SHEET));
+        boolean labelled = files.isFile(output.resolve(OutputNames.VIDEO_IDS));
+        OverwriteGuard guard = new OverwriteGuard(files, output, whole.replace());
+        if (labelled) {
+            guard.requireAbsent(paths);
+        }
+        guard.reserve("preview", paths, /* own= */ files.isFile(output.resolve(OutputNames.JOB)));
     }
 
     private static List<VideoSource> spread(List<VideoSource> videos, int most) {

@@ -89,8 +89,14 @@ public record ResultReader(
      * The labels of a job, once {@link LabelDelivery} has written what their folder lacks.
      *
      * @param copy folder, or {@code s3://bucket/prefix}, that the labels are copied to, or were moved to
+     * @param replace whether the copy may write over what that folder holds
      */
-    public LabelJob.Labelled labelled(Optional<String> copy) {
-        return new LabelDelivery(service, config, files, tracking, id, listener).deliver(copy);
+    public LabelJob.Labelled labelled(Optional<String> copy, boolean replace) {
+        return new LabelDelivery(service, config, files, tracking, id, listener).deliver(copy, replace);
+    }
+
+    /** The labels of a job where it wrote them. */
+    public LabelJob.Labelled labelled() {
+        return labelled(Optional.empty(), /* replace= */ false);
     }
 }

@@ -22,7 +22,7 @@ import java.util.function.Function;
  *
  * @param model name in MLflow's registry that the model becomes a version of; empty: it is not registered
  */
-public record SelfTrainingJob(List<String> inputs, String name, Optional<String> model)
+public record SelfTrainingJob(List<String> inputs, String name, Optional<String> model, boolean replace)
         implements Job<SelfTrainResult> {
     @Override
     public Submission<SelfTrainResult> submission(JobSession session) {
@@ -35,8 +35,7 @@ public record SelfTrainingJob(List<String> inputs, String name, Optional<String>
                     .digestOfWeights(
                             network, config.models().open(), session.storage().files());
         }
-        return submission(
-                config, inputs, session.output().uri(), name, model, /* replace= */ true, ResultReader::selfTrained);
+        return submission(config, inputs, session.output().uri(), name, model, replace, ResultReader::selfTrained);
     }
 
     /** @param replace whether the outputs of another request may be written over */

@@ -25,17 +25,25 @@ import java.util.Set;
  * @param givenKeys the settings that the user has given
  */
 public record TrainingJob(
-        String dataset, String name, Optional<String> model, Set<String> givenKeys, RegisteredModels registry)
+        String dataset,
+        String name,
+        Optional<String> model,
+        boolean replace,
+        Set<String> givenKeys,
+        RegisteredModels registry)
         implements Job<TrainingResult> {
     @Override
     public Submission<TrainingResult> submission(JobSession session) {
         TrainingRequest opened = open(session);
+        session.admission().claim(WorkflowIds.training(opened), JobKind.TRAINING);
+        TrainingOpener.reserve(opened, replace, session.storage().files());
         TrainRequest asked = new TrainRequest(
                 opened.dataset(),
                 opened.output(),
                 ConfigLoader.asRequest(Settings.with(FlowCutConfig.DEFAULT, Map.of("training", opened.config()))),
                 Optional.of(name),
-                model);
+                model,
+                replace);
         WorkflowOptions shown = Submission.shown(
                 WorkflowIds.training(opened),
                 "Train the model",

@@ -1,29 +1,81 @@
 package io.flowcut.worker.jobs.opening;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
+import io.flowcut.activities.assembly.VideoEvidence;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.jobs.inputs.Places;
 import io.flowcut.worker.jobs.ownership.JobOutput;
+import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.config.AssemblyConfig;
+import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Opens the request of an assembly, for a command and for a worker alike. */
 public record AssemblyOpener(AssembleRequest asked) {
+    private static final String DESCRIPTION = "dataset.json";
+
+    private static final List<String> FILES = List.of(
+            DESCRIPTION,
+            "train.json",
+            "val.json",
+            "test.json",
+            "videos.jsonl",
+            "statistics.json",
+            "README.md",
+            VideoEvidence.FILE,
+            OutputNames.PSEUDO_LABELS);
+
     /** Reads the request on a worker, which refuses places that other workers would not find. */
-    public Opening<AssemblyRequest> read() {
+    public Opening<AssemblyRequest> read(FileSystem files) {
         Location output = Places.requireShared(asked.output());
         List<String> labels = asked.labels().stream()
                 .map(folder -> Places.requireShared(folder).uri())
                 .toList();
         AssemblyConfig config = config();
-        return new Opening<>(output, () -> request(labels, config));
+        return new Opening<>(output, () -> reserve(request(labels, config), files));
     }
 
     /** The request of a command. Its labels keep their spelling, on which the id of its job depends. */
     public AssemblyRequest request() {
         return request(asked.labels(), config());
+    }
+
+    /** Refuses to write over anything but a dataset of the same labels, or of some of them. It is called once the job owns its output folder. */
+    public AssemblyRequest reserve(AssemblyRequest request, FileSystem files) {
+        Location folder = Location.of(request.output());
+        Set<Location> sources = request.labels().stream().map(Output::root).collect(Collectors.toSet());
+        boolean grows = files.read(folder.resolve(DESCRIPTION))
+                .map(AssemblyOpener::sourcesOf)
+                .filter(earlier -> !earlier.isEmpty() && sources.containsAll(earlier))
+                .isPresent();
+        String result =
+                sources.stream().map(Location::toString).sorted().collect(Collectors.joining("\n", "dataset\n", ""));
+        new OverwriteGuard(files, folder, asked.replace()).reserve(result, FILES, grows);
+        return request;
+    }
+
+    /** The labels that a dataset.json names; none if it is another program's. */
+    private static List<Location> sourcesOf(byte[] description) {
+        try {
+            JsonNode dataset = Json.COMPACT.readTree(description);
+            return dataset.at("/config/assembly").isObject()
+                    ? Streams.stream(dataset.path("labels"))
+                            .map(labels -> Output.root(labels.asText()))
+                            .toList()
+                    : List.of();
+        } catch (IOException e) {
+            return List.of();
+        }
     }
 
     private AssemblyRequest request(List<String> labels, AssemblyConfig config) {

@@ -18,6 +18,7 @@ import io.flowcut.worker.jobs.inputs.Preparation;
 import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.worker.jobs.ownership.OutputTaken;
 import io.flowcut.worker.output.KeptArena;
+import io.flowcut.worker.output.LabelsAtRisk;
 import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.WorkflowIds;
@@ -44,7 +45,7 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
     /** Opens the request on a worker, whose job owns the output folder already. A model of MLflow's registry is replaced by a copy of its version. */
     public OpenedLabels open(RegisteredModels registry) {
         PipelineConfig given = settings();
-        return open(given, withModel(given, registry), id -> {});
+        return open(given, withModel(given, registry), /* relabels= */ !staging.isEmpty(), id -> {});
     }
 
     /** Writes to the store again what opening the request wrote there. */
@@ -86,6 +87,15 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
      * @param claim is given the id of the job before anything is written to the output folder
      */
     public OpenedLabels open(PipelineConfig given, PipelineConfig resolved, Consumer<String> claim) {
+        return open(given, resolved, /* relabels= */ false, claim);
+    }
+
+    /** Opens the request of a command that runs its own job, which may also label the videos of another request again. */
+    public OpenedLabels openToRelabel(PipelineConfig given, PipelineConfig resolved, Consumer<String> claim) {
+        return open(given, resolved, /* relabels= */ true, claim);
+    }
+
+    private OpenedLabels open(PipelineConfig given, PipelineConfig resolved, boolean relabels, Consumer<String> claim) {
         FileSystem files = preparation.storage().files();
         Optional<FileSystem.Entry> lastJob = asked.append() ? output().lastPublication(files) : Optional.empty();
         Consumer<DatasetRequest> admit = found -> {
@@ -94,12 +104,20 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
                 // The ids of the new videos may be taken by now.
                 throw new OutputTaken(output().place(), "a job that has just added to it", "", Optional.empty());
             }
-            if (!asked.replace() && !asked.append()) {
+            requireNothingLost(videosOf(found));
+            if (!asked.replace() && !asked.append() && !relabels) {
                 output().requireOwn(preparation.storage(), List.of(found, byInputs(given, found)));
             }
         };
         return stage(
                 given, () -> preparation.request(asked.inputs(), name(), asAsked(resolved), output().uri(), admit));
+    }
+
+    /** Refuses a job with these videos if it would destroy labels or files, unless it was told to replace them. */
+    void requireNothingLost(List<VideoSource> videos) {
+        if (!asked.replace()) {
+            LabelsAtRisk.check(preparation.storage(), output().place(), videos, asked.append());
+        }
     }
 
     private PipelineConfig asAsked(PipelineConfig settings) {
@@ -150,7 +168,8 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
                 WorkflowIds.dataset(found),
                 started,
                 /* untracked= */ false,
-                List.of(WorkflowIds.dataset(byInputs(given, found))));
+                List.of(WorkflowIds.dataset(byInputs(given, found))),
+                /* guarded= */ !asked.replace());
     }
 
     private Location stagingFolder(DatasetRequest request) {

@@ -327,9 +327,10 @@ final class LearningInputs {
         collisions.inputs().forEach(video -> prompts.putIfAbsent(video.videoId(), ""));
         Preparation.Prepared found =
                 labels.preparation().withPrompts(new Preparation.Inputs(all, prompts, UnusedInputs.NONE), config);
+        int own = inputs.videos().size();
+        labels.requireNothingLost(found.videos().subList(0, own));
         known.write(files, output);
         found.keepSummaries(files, output);
-        int own = inputs.videos().size();
         return new Videos(found.videos().subList(0, own), found.videos().subList(own, all.size()), digests);
     }
 }

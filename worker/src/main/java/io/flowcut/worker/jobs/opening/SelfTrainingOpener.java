@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.KeptInputs;
+import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -15,6 +16,7 @@ import io.flowcut.worker.jobs.inputs.InputState;
 import io.flowcut.worker.jobs.inputs.Places;
 import io.flowcut.worker.jobs.inputs.Preparation;
 import io.flowcut.worker.jobs.ownership.JobOutput;
+import io.flowcut.worker.output.LabelsAtRisk;
 import io.flowcut.workflows.Memos;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.api.AssembleRequest;
@@ -31,23 +33,19 @@ import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.upgrade.PlanVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Opens the request of a self-training on a worker, and divides it among the stages. */
 public record SelfTrainingOpener(Preparation preparation, RegisteredModels registry) {
     /** A request that was read; {@code job} is the id by which its output folder is known as its own. */
     private record Asked(SelfTrainRequest request, PipelineConfig pipeline, Location output, String name, String job) {
-        LabelRequest labelsInto(Location folder) {
+        LabelRequest labelsInto(Location folder, boolean replace) {
             return new LabelRequest(
-                    request.inputs(),
-                    uri(folder),
-                    ConfigLoader.asRequest(pipeline),
-                    Optional.of(name),
-                    /* replace= */ true);
+                    request.inputs(), uri(folder), ConfigLoader.asRequest(pipeline), Optional.of(name), replace);
         }
     }
 
@@ -69,7 +67,9 @@ public record SelfTrainingOpener(Preparation preparation, RegisteredModels regis
         String name = request.name().orElseGet(output::name);
         String job = WorkflowIds.selfTraining(name, request.inputs(), output.uri(), settings);
         Asked asked = new Asked(request, config.pipeline(), output.place(), name, job);
-        Layout layout = config.pipeline().prompts().learn() ? ofLearning(asked) : ofSelfTraining(asked);
+        Layout layout = config.pipeline().prompts().learn()
+                ? ofLearning(asked)
+                : ofSelfTraining(asked, config.training().rounds().sample() > 0);
 
         Location root = layout.root();
         OpenedLabels first = LabellingOpener.cleared(layout.first(), preparation.worker(), preparation.storage());
@@ -79,7 +79,8 @@ public record SelfTrainingOpener(Preparation preparation, RegisteredModels regis
         if (config.training().rounds().mirroredCopy()) {
             filters.put("assembly.copy", uri(root.resolve(SelfTrainStage.COPY)));
         }
-        AssembleRequest assembly = new AssembleRequest(List.of(first.output()), dataset, filters, Optional.of(name));
+        AssembleRequest assembly =
+                new AssembleRequest(List.of(first.output()), dataset, filters, Optional.of(name), /* replace= */ true);
         JobOutput model = new JobOutput(root.resolve(SelfTrainStage.TRAIN.folder()));
         boolean attributes = first.request().searchAttributes();
         TrainingRequest training = new TrainingOpener(name, dataset, model, request.registerAs(), attributes)
@@ -104,12 +105,22 @@ public record SelfTrainingOpener(Preparation preparation, RegisteredModels regis
                 defaults, request.settings(), PipelineConfig.DEFAULT, AssemblyConfig.DEFAULT, TrainingConfig.DEFAULT);
     }
 
-    /** Each stage has a folder in the output folder. */
-    private Layout ofSelfTraining(Asked asked) {
+    /**
+     * Each stage has a folder in the output folder.
+     *
+     * @param sampled whether the first labels are only parts of the videos, which every run chooses again
+     */
+    private Layout ofSelfTraining(Asked asked, boolean sampled) {
         Location root = asked.output();
-        requireFree(asked, root, SelfTrainStage.folders().stream());
-        LabelRequest labels = asked.labelsInto(root.resolve(SelfTrainStage.LABEL.folder()));
-        OpenedLabels first = new LabellingOpener(labels, StagingFolder.OF_A_STAGE, preparation).open(registry);
+        boolean replace = asked.request().replace();
+        new OverwriteGuard(files(), root, replace).requireAbsent(ofOthers(asked, sampled));
+        LabelRequest labels = asked.labelsInto(root.resolve(SelfTrainStage.LABEL.folder()), replace || sampled);
+        LabellingOpener opener = new LabellingOpener(labels, StagingFolder.OF_A_STAGE, preparation);
+        OpenedLabels first = opener.open(registry);
+        if (!replace) {
+            Location predicted = root.resolve(SelfTrainStage.PREDICT.folder());
+            LabelsAtRisk.check(preparation.storage(), predicted, opener.videosOf(first.request()), /* append= */ false);
+        }
         return new Layout(root, first, asked.pipeline(), Optional.empty());
     }
 
@@ -120,8 +131,13 @@ public record SelfTrainingOpener(Preparation preparation, RegisteredModels regis
                     "prediction.model: cannot be combined with learning; network.weights names a model to start from");
         }
         Location root = asked.output().resolve(OutputNames.LEARNED);
-        requireFree(asked, root, Stream.of(OutputNames.MASKS, OutputNames.MASK_TABLE));
-        LabelRequest all = asked.labelsInto(asked.output());
+        // Each round of learning follows the one before, so its model may replace the earlier one.
+        if (owner(root).isEmpty()) {
+            new OverwriteGuard(files(), root, asked.request().replace())
+                    .requireAbsent(List.of(
+                            SelfTrainStage.ASSEMBLE.folder(), SelfTrainStage.TRAIN.folder(), OutputNames.WARM_START));
+        }
+        LabelRequest all = asked.labelsInto(asked.output(), asked.request().replace());
         LabellingOpener labels = new LabellingOpener(all, StagingFolder.OF_A_STAGE, preparation);
         LearningInputs.Opened found = new LearningInputs(labels, preparation.worker()).open(labels.settings());
         return new Layout(root, found.given(), found.given().request().config(), Optional.of(found.all()));
@@ -142,20 +158,33 @@ public record SelfTrainingOpener(Preparation preparation, RegisteredModels regis
         return job + "-" + Sha256.of(state).substring(0, 12);
     }
 
-    /** @param outputs names of the folders in the output folder that are written over */
-    private void requireFree(Asked asked, Location root, Stream<String> outputs) {
-        byte[] owner = files().read(root.resolve(OutputNames.SELF_TRAINING)).orElse(new byte[0]);
-        if (asked.request().replace() || new String(owner, StandardCharsets.UTF_8).startsWith(asked.job())) {
-            return;
+    /** The paths in the output folder that the job would write over, and that are not its own. The first labels may be those of any job, since it labels their videos again. */
+    private List<String> ofOthers(Asked asked, boolean sampled) {
+        Optional<String> owner = owner(asked.output());
+        if (owner.filter(key -> key.startsWith(asked.job())).isPresent()) {
+            return List.of();
         }
-        String taken = ": holds the output of another run; name another folder, or give \"replace\": true";
-        for (Location folder : outputs.map(asked.output()::resolve).toList()) {
-            files().list(folder, entry -> {
-                if (!entry.location().name().startsWith(".")) {
-                    throw FlowCutException.config(folder + taken);
-                }
-            });
+        List<String> paths =
+                new ArrayList<>(List.of(SelfTrainStage.PREDICT.folder(), SelfTrainStage.TRAIN.folder() + "/model"));
+        if (owner.isEmpty()) {
+            paths.addAll(List.of(
+                    SelfTrainStage.COPY,
+                    SelfTrainStage.ASSEMBLE.folder(),
+                    SelfTrainStage.TRAIN.folder(),
+                    OutputNames.COMPARISON,
+                    OutputNames.COMPARISON_SHEET,
+                    OutputNames.SAMPLE));
         }
+        if (sampled) {
+            paths.add(SelfTrainStage.LABEL.folder());
+        }
+        return paths;
+    }
+
+    /** The key of the self-training whose stages are in a folder. It begins with the id of that job. */
+    private Optional<String> owner(Location root) {
+        return files().read(root.resolve(OutputNames.SELF_TRAINING))
+                .map(key -> new String(key, StandardCharsets.UTF_8));
     }
 
     /** The model is to label these very videos, so it sees all of them where there are few. Only further rounds need a validation, unless tracks are held back. */

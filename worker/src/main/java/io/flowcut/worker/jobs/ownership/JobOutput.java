@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.OutputManifest;
+import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.workflows.WorkflowIds;
@@ -66,11 +67,9 @@ public record JobOutput(Location place) {
      * @throws FlowCutException of type Config when the folder holds labels of another run
      */
     public void requireOwn(Storage storage, List<DatasetRequest> same) {
-        if (hasLabels(storage.files()) && !isOwner(storage, same)) {
-            throw FlowCutException.config(place
-                    + ": holds the labels of another run; name another folder, or give --replace (in a request,"
-                    + " \"replace\": true)");
-        }
+        new OverwriteGuard(storage.files(), place, /* replace= */ false)
+                .requireKept(() -> Optional.of("holds the labels of another run")
+                        .filter(any -> hasLabels(storage.files()) && !isOwner(storage, same)));
     }
 
     /** The owner may have the id that the job had before its folder was moved. */

@@ -51,7 +51,7 @@ class LearningInputsTest {
     private Path output(String name, int frames, FlowCutConfig settings) {
         var clips = new GeneratedVideos.Clips(
                 5, 1, 1, 1, new DemoClip.Options(0, frames, 1, 64, 64), GeneratedVideos.Kind.SHAPES);
-        new GeneratedOutput(done -> {}).run(clips, folder.resolve(name), name, settings);
+        new GeneratedOutput(done -> {}).run(clips, folder.resolve(name), name, settings, /* replace= */ false);
         return folder.resolve(name);
     }
 
@@ -77,8 +77,13 @@ class LearningInputsTest {
     private Opened open(List<Path> inputs, Path out, Path from) {
         FlowCutConfig settings = config("prompts.path=" + from, "prompts.learn=true");
         try (Storage storage = new Storage(Output.store(settings.storage(), out.toString()))) {
-            LabelRequest asked =
-                    new LabelRequest(inputs.stream().map(Path::toString).toList(), out.toString());
+            // The output may hold the ground truth of generated clips.
+            LabelRequest asked = new LabelRequest(
+                    inputs.stream().map(Path::toString).toList(),
+                    out.toString(),
+                    Map.of(),
+                    Optional.empty(),
+                    /* replace= */ true);
             Preparation preparation = new Preparation(storage, FlowCutConfig.DEFAULT, false, done -> {}, notes::add);
             LearningInputs.Opened found = new LearningInputs(new LabellingOpener(asked, "run", preparation), settings)
                     .open(settings.pipeline());
