@@ -11,14 +11,12 @@ import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CorrectionState;
 import io.flowcut.activities.label.DatasetAssembly.Assembled;
-import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.StagedAssembly;
 import io.flowcut.activities.output.StagedChanges;
-import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -36,16 +34,8 @@ public record JobAssembly(
     private static final Logger LOG = LoggerFactory.getLogger(JobAssembly.class);
 
     DatasetResult process() {
-        if (StagingFolder.isOne(request.output())) {
-            return stage(new OutputSnapshot(files, store, output()), /* inTurn= */ false)
-                    .result();
-        }
-        // A job of 0.5.0 or earlier writes straight to its output, so its labels are published now.
-        Assembled written = write(
-                new CollectionMerge.Merged(request.outcomes(), CollectionChanges.NONE, /* keepsVideos= */ false),
-                Optional.empty());
-        written.manifest().write(store);
-        return written.result();
+        return stage(new OutputSnapshot(files, store, output()), /* inTurn= */ false)
+                .result();
     }
 
     /** Stages the labels that follow a snapshot, in place of any that the job has staged before. The caller has the turn to write to the output. */
@@ -78,7 +68,7 @@ public record JobAssembly(
             // turn.
             version = "";
         }
-        Assembled next = write(merged, Optional.of(base));
+        Assembled next = write(merged, base);
         new GcRoots(store).keepStaged(next.manifest(), request.outcomes());
         StagedAssembly staged = new StagedAssembly(version, request.outcomes(), next.result(), next.manifest());
         staged.write(files, Location.of(request.output()));
@@ -89,16 +79,15 @@ public record JobAssembly(
         return Location.of(OutputManifest.published(request.output()));
     }
 
-    /** @param base empty where the job writes straight to its output */
-    private Assembled write(CollectionMerge.Merged merged, Optional<OutputSnapshot> base) {
+    private Assembled write(CollectionMerge.Merged merged, OutputSnapshot base) {
         boolean packed = request.config().dataset().packed();
         Location place = Location.of(request.output());
         PackedFolder staged = new PackedFolder(files, place);
         // Only an earlier assembly can have left parts that these labels do not have.
         boolean hasLeftovers = packed && hasFiles(place);
-        EarlierBatches batches = base.filter(labels -> packed && !labels.isEmpty())
-                .map(labels -> EarlierBatches.of(new PackedFolder(files, output()), labels.manifest()))
-                .orElse(EarlierBatches.NONE);
+        EarlierBatches batches = packed && !base.isEmpty()
+                ? EarlierBatches.of(new PackedFolder(files, output()), base.manifest())
+                : EarlierBatches.NONE;
         ClassNumbers.Change change = request.config().dataset().append()
                 ? ClassNumbers.Change.OF_A_COLLECTION
                 : ClassNumbers.Change.REPLACEMENT;
@@ -108,7 +97,7 @@ public record JobAssembly(
         Assembled assembled = new DatasetAssembly(store, names)
                 .reusing(hasLeftovers && progress.attempt() > 1 ? batches.and(staged.parts()) : batches)
                 .after(merged.changes())
-                .numbering(new ClassNumbers(base.map(OutputSnapshot::classes).orElse(List.of()), change))
+                .numbering(new ClassNumbers(base.classes(), change))
                 .process(
                         new AssembleRequest(request.name(), merged.outcomes(), request.config(), request.output()),
                         new OutputFolder(files, request.output()),
@@ -126,7 +115,7 @@ public record JobAssembly(
         if (removedMasks.isPresent()
                 || merged.keepsVideos()
                 || !batches.finished().isEmpty()) {
-            new StagedChanges(base.orElseThrow().digest(), removedMasks)
+            new StagedChanges(base.digest(), removedMasks)
                     .stage(files, place, packed ? OutputNames.PACKED : OutputNames.ANNOTATIONS);
         }
         return new Assembled(

@@ -90,7 +90,6 @@ final class JsonAssembly {
                 writeObjects(writer);
             }
             String labels = Sha256.finish(digest);
-            output.deleteSummaryOfOtherLabels(labels);
             segments.commit();
             annotations.commit();
             warnings.forEach(totals::warnFirst);

@@ -70,24 +70,18 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
 
     /**
      * Makes the masks agree with annotations.json. They were written video by video, maybe days ago: since then files may have been lost, or
-     * tracks corrected. A job that writes straight to its folder also finds those of the run before.
+     * tracks corrected.
      *
-     * @param earlier empty for such a job
      * @return empty where all masks were written; otherwise the videos whose published masks are to go
      */
     Optional<List<String>> complete(
-            DatasetResult result, CheckedTracks checked, Optional<OutputSnapshot> earlier, StepProgress progress) {
-        if (!target().equals(output)) {
-            // What older workers have staged would be published in place of all masks.
-            files.deleteAll(Location.of(output).resolve(OutputNames.MASKS));
-        }
+            DatasetResult result, CheckedTracks checked, OutputSnapshot earlier, StepProgress progress) {
         OutputFolder folder = new OutputFolder(files, target());
         MaskExport export = new MaskExport(store, names);
         WrittenMasks written = new WrittenMasks(files, Location.of(target()), progress);
-        Predicate<VideoResult> stays = unchanged(earlier.filter(any -> StagingFolder.isOne(target())), progress);
+        Predicate<VideoResult> stays = unchanged(earlier, progress);
         Set<String> others = new HashSet<>(written.videos());
-        Set<String> removed = new TreeSet<>();
-        earlier.ifPresent(labels -> removed.addAll(labels.idsInTheFiles()));
+        Set<String> removed = new TreeSet<>(earlier.idsInTheFiles());
         boolean anyStays = false;
         StepProgress compared = progress.tally("folders of masks checked");
         for (VideoResult video : new Outcomes(store).labelled(result.outcomes())) {
@@ -123,12 +117,12 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
     }
 
     /** Tells the videos whose masks are published, whole and untouched. */
-    private Predicate<VideoResult> unchanged(Optional<OutputSnapshot> earlier, StepProgress progress) {
-        Optional<Instant> time = earlier.flatMap(OutputSnapshot::written);
+    private Predicate<VideoResult> unchanged(OutputSnapshot earlier, StepProgress progress) {
+        Optional<Instant> time = StagingFolder.isOne(target()) ? earlier.written() : Optional.empty();
         if (time.isEmpty() || !files.isFile(published().resolve(OutputNames.SEGMENTS))) {
             return video -> false;
         }
-        Set<String> masks = earlier.orElseThrow().masks();
+        Set<String> masks = earlier.masks();
         Supplier<WrittenMasks> there = Suppliers.memoize(() -> new WrittenMasks(files, published(), progress))::get;
         return video ->
                 masks.contains(OutputSnapshot.masksOf(video)) && there.get().areWholeSince(video.info(), time.get());

@@ -90,10 +90,8 @@ record PackedAssembly(
                 batches.values().stream()
                         .flatMap(batch -> batch.videos().stream())
                         .toList()));
-        String digest = Sha256.of(manifest);
-        output.deleteSummaryOfOtherLabels(digest);
         output.write(OutputNames.PACKED, manifest);
-        return digest;
+        return Sha256.of(manifest);
     }
 
     /** This takes no request, and holds after the garbage collection has removed the batch's key. */

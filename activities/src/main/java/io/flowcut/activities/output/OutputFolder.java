@@ -4,7 +4,6 @@ import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.OwnOutputs;
 import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.workflows.error.FlowCutException;
@@ -17,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -124,24 +122,6 @@ public final class OutputFolder {
     /** Deletes a file that may be there. */
     public void delete(String path) {
         files.delete(resolve(path));
-    }
-
-    /**
-     * Deletes run.json unless it describes some labels: it would tie their ids to the videos of an earlier run.
-     *
-     * @param digest of the labels that are about to be written
-     */
-    public void deleteSummaryOfOtherLabels(String digest) {
-        if (StagingFolder.isOne(root.uri())) {
-            // Each commit stages its own.
-            return;
-        }
-        StoredOutput.OBSOLETE_FILES.forEach(this::delete);
-        Optional<String> described =
-                StoredSummary.find(files, root).map(run -> run.digests().dataset());
-        if (!described.orElse(digest).equals(digest)) {
-            delete(OutputNames.SUMMARY);
-        }
     }
 
     /** Deletes the files below a folder, but for those of some names. */

@@ -18,7 +18,7 @@ public final class StagingFolder {
      * A new one in an output folder.
      *
      * @param masksInPlace whether the PNGs go straight to their place. S3 takes two more requests to move each, which is not worth it where there are no earlier labels to protect.
-     *     The name says so, because workers of earlier releases must still find a folder that they may fill and delete.
+     *     The name of the folder records the choice for all steps of the job.
      */
     public static Location in(Location output, boolean masksInPlace) {
         return output.resolve(OutputNames.STAGING)
@@ -30,7 +30,7 @@ public final class StagingFolder {
         return Location.of(staging).name().endsWith(WITHOUT_MASKS) ? OutputManifest.published(staging) : staging;
     }
 
-    /** Whether a job writes to a staging folder. One that a command of 0.5.0 or earlier has submitted writes straight to its output. */
+    /** Whether a folder is a staging folder, and not an output itself. */
     public static boolean isOne(String uri) {
         return !OutputManifest.published(uri).equals(uri);
     }

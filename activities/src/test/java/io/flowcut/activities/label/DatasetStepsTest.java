@@ -13,6 +13,8 @@ import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
@@ -29,6 +31,7 @@ import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.output.StoredPages;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetActivities;
@@ -86,7 +89,7 @@ class DatasetStepsTest {
     @BeforeEach
     void start() {
         store = new FileArtifactStore(folder.resolve("store"));
-        out = folder.resolve("out");
+        out = folder.resolve("out").resolve(OutputNames.STAGING).resolve("job");
         FrameNames names = video -> {
             List<String> all = new ArrayList<>();
             for (int i = 0; i < video.frames(); i++) {
@@ -266,7 +269,7 @@ class DatasetStepsTest {
         assertThat(out.resolve("annotations.json")).hasContent(before);
         try (var files = Files.list(out)) {
             assertThat(files.map(file -> file.getFileName().toString()))
-                    .containsExactlyInAnyOrder("masks", "annotations.json", "segments.json");
+                    .containsExactlyInAnyOrder("masks", "annotations.json", "segments.json", "assembly.json");
         }
     }
 
@@ -472,7 +475,7 @@ class DatasetStepsTest {
     }
 
     private VideoResult result(String videoId, int frames, List<Track> tracks) {
-        ArtifactRef index = store.put("application/json", new byte[0]);
+        ArtifactRef index = StoredJson.write(store, new VideoIndex.Folder(List.of(), null));
         VideoInfo info = new VideoInfo(
                 new VideoSource(videoId, "file:/videos/" + videoId, Optional.empty()),
                 "0".repeat(64),

@@ -537,17 +537,16 @@ class PublishingFaultsTest {
     void labelsThatLostFilesAreCompletedOrRefusedButNeverDone() {
         startOnADiskWithoutFaults();
 
-        // A submitted job writes straight to its folder, over a longer video of the same id and beside masks of the
-        // user's own.
+        // The masks go straight to their place, over a longer video of the same id and beside the user's own.
         List<VideoResult> earlier = videos(3, 3);
         label(earlier, out);
         OutputSnapshot.knownVideos(storage.files(), storage.artifacts(), out).write(direct, out);
         direct.write(out.resolve("masks/mine/0.png"), file -> file.write(1));
         List<VideoResult> videos = videos(2, 2);
-        dataset.exportMasks(new ExportRequest(videos.get(0), CONFIG.pipeline(), out.uri()));
-        dataset.assemble(new AssembleRequest("clips", outcomes(videos), CONFIG.pipeline(), out.uri()));
+        String inPlace = StagingFolder.in(out, /* masksInPlace= */ true).uri();
+        dataset.exportMasks(new ExportRequest(videos.get(0), CONFIG.pipeline(), inPlace));
+        dataset.assemble(new AssembleRequest("clips", outcomes(videos), CONFIG.pipeline(), inPlace));
         assertThat(files().keySet())
-                .doesNotContain(OutputNames.SUMMARY)
                 .filteredOn(name -> name.startsWith(OutputNames.MASKS))
                 .containsExactly(
                         "masks/mine/0.png",
@@ -562,8 +561,9 @@ class PublishingFaultsTest {
         DatasetRequest request = new DatasetRequest(
                 "clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty(), false);
         StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
+        Map<String, String> before = published(files());
         assertThatThrownBy(() -> Publication.ofJob(labels, storage, CONFIG, done -> {}))
                 .hasMessageContaining("masks/seed5-00001: holds 1 masks for 2 frames");
-        assertThat(files()).doesNotContainKey(OutputNames.SUMMARY).containsKey("masks/seed5-00001/00001.png");
+        assertThat(published(files())).isEqualTo(before);
     }
 }
