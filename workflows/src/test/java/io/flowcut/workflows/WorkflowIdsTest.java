@@ -26,7 +26,8 @@ class WorkflowIdsTest {
     private static DatasetRequest request(String name, String manifestUri, char digit, PipelineConfig config) {
         ArtifactRef manifest = new ArtifactRef(
                 manifestUri, "application/jsonl", String.valueOf(digit).repeat(64), 10);
-        return new DatasetRequest(name, manifest, 3, config, "file:/out", false, Optional.empty(), false);
+        return new DatasetRequest(
+                name, manifest, 3, config, "file:/out", false, Optional.empty(), "", 0, Optional.empty());
     }
 
     /** Otherwise a command would start a second job beside the one that the release has begun. */
@@ -37,7 +38,16 @@ class WorkflowIdsTest {
         ArtifactRef manifest = new ArtifactRef("", "", "0".repeat(64), 0);
         assertThat(List.of(
                         WorkflowIds.dataset(new DatasetRequest(
-                                "a b", manifest, 2, CONFIG, "file:/out/", false, Optional.empty(), false)),
+                                "a b",
+                                manifest,
+                                2,
+                                CONFIG,
+                                "file:/out/",
+                                false,
+                                Optional.empty(),
+                                "",
+                                0,
+                                Optional.empty())),
                         WorkflowIds.assembly(
                                 new AssemblyRequest("a b", List.of("file:/in/"), AssemblyConfig.DEFAULT, "file:/out/")),
                         WorkflowIds.training(new TrainingRequest(
@@ -47,6 +57,7 @@ class WorkflowIdsTest {
                                 Settings.with(TrainingConfig.DEFAULT, Map.of("loop", firstRecipe)),
                                 Optional.empty(),
                                 false,
+                                Optional.empty(),
                                 Optional.empty())),
                         WorkflowIds.selfTraining("a b", List.of("/in"), "file:/out/", Map.of("training.steps", 5))))
                 .containsExactly(
@@ -64,20 +75,18 @@ class WorkflowIdsTest {
         assertThat(id).matches("flowcut-clips-[0-9a-f]{16}");
         assertThat(WorkflowIds.dataset(request("clips", "s3://elsewhere/a", '1', CONFIG)))
                 .isEqualTo(id);
-        assertThat(WorkflowIds.dataset(request.resumingFrom(
-                        new DatasetCheckpoint(
-                                5,
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                1,
-                                2,
-                                List.of(),
-                                0,
-                                0,
-                                GpuUse.NONE,
-                                false),
-                        true)))
+        assertThat(WorkflowIds.dataset(request.resumingFrom(new DatasetCheckpoint(
+                        5,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        1,
+                        2,
+                        List.of(),
+                        0,
+                        0,
+                        GpuUse.NONE,
+                        false))))
                 .isEqualTo(id);
         assertThat(WorkflowIds.video(id, "v1")).isEqualTo(id + "/v1");
     }

@@ -114,7 +114,19 @@ class TrackEmbeddingsTest {
                 List.of());
         ArtifactRef embeddings = JsonLines.store(store, Collections.nCopies(tracks.size(), EMBEDDING));
         Optional<Naming> naming = Optional.of(new Naming("brightness", stored, embeddings, stored, 0));
-        return new VideoResult(info, stored, stored, stored, 0, tracks.size(), 0, List.of(), List.of(0), naming);
+        return new VideoResult(
+                info,
+                stored,
+                stored,
+                stored,
+                0,
+                tracks.size(),
+                0,
+                List.of(),
+                List.of(0),
+                naming,
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Test

@@ -34,6 +34,8 @@ class ModelCheckTest {
             0,
             List.of(),
             List.of(0),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
 
     private static final Rle OBJECT = square(20, 10);

@@ -263,6 +263,8 @@ class DatasetStepsTest {
                 1,
                 video.stats(),
                 List.of(0),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         ArtifactRef brokenOutcomes = record(List.of(new VideoOutcome(0, Optional.of(broken), Optional.empty())));
         assertThatThrownBy(() -> assemble(brokenOutcomes)).isInstanceOf(ActivityFailure.class);
@@ -503,6 +505,8 @@ class DatasetStepsTest {
                 1,
                 List.of(new StepStats("matching", frames, 0, 0.5)),
                 List.of(0),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -136,6 +136,8 @@ final class LongVideoProcess {
                 found.segmentCount(),
                 List.of(),
                 List.of(0),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -89,6 +89,8 @@ class PackedAssemblyTest {
                 0,
                 List.of(),
                 List.of(0),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

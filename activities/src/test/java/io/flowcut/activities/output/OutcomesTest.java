@@ -28,8 +28,19 @@ class OutcomesTest {
         }
         VideoSource source = new VideoSource(id, "file:/" + id, Optional.empty());
         VideoInfo info = new VideoInfo(source, "0".repeat(64), 2, 4, 4, NOTHING, List.of());
-        VideoResult result =
-                new VideoResult(info, NOTHING, NOTHING, NOTHING, 1, 1, 0, List.of(), List.of(0), Optional.empty());
+        VideoResult result = new VideoResult(
+                info,
+                NOTHING,
+                NOTHING,
+                NOTHING,
+                1,
+                1,
+                0,
+                List.of(),
+                List.of(0),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
         return new VideoOutcome(position, Optional.of(result), Optional.empty());
     }
 

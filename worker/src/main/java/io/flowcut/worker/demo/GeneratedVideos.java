@@ -129,6 +129,8 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
                     segments.count(),
                     List.of(new StepStats("generate", info.frames(), 0, seconds)),
                     List.of(0),
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty());
         }
     }

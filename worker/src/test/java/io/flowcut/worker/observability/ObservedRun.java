@@ -123,7 +123,9 @@ final class ObservedRun {
                     StagingFolder.in(out, /* masksInPlace= */ false).uri(),
                     false,
                     Optional.empty(),
-                    false);
+                    "",
+                    0,
+                    Optional.empty());
         }
     }
 

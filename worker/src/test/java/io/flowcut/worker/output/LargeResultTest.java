@@ -92,7 +92,19 @@ class LargeResultTest {
         return listed -> {
             VideoSource source = new VideoSource(listed.videoId(), frames, Optional.empty());
             VideoInfo own = new VideoInfo(source, info.digest(), 2, SIDE, SIDE, info.index(), List.of());
-            return new VideoResult(own, tracks, tracks, segments, 2, 1, 1, stats, List.of(0), Optional.empty());
+            return new VideoResult(
+                    own,
+                    tracks,
+                    tracks,
+                    segments,
+                    2,
+                    1,
+                    1,
+                    stats,
+                    List.of(0),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
         };
     }
 
@@ -130,7 +142,15 @@ class LargeResultTest {
             ArtifactRef outcomes = measure("recording the outcomes", () -> outcomes(storage, request));
             DatasetResult result = measure("assembly", () -> assemble(storage, request, outcomes));
             StagedLabels labels = new StagedLabels(
-                    new OpenedLabels(request, out.toString(), "job", System.currentTimeMillis()), result);
+                    new OpenedLabels(
+                            request,
+                            out.toString(),
+                            "job",
+                            System.currentTimeMillis(),
+                            /* untracked= */ false,
+                            List.of(),
+                            /* guarded= */ false),
+                    result);
             measure("publishing and the report", () -> Publication.ofJob(labels, storage, config, done -> {}));
             assertThat(result.masks()).isEqualTo(2L * VIDEOS);
             assertThat(measure("reading run.json", () -> StoredSummary.find(storage.files(), Location.of(out))))

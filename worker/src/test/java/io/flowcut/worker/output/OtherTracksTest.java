@@ -83,9 +83,18 @@ class OtherTracksTest {
                     Optional.empty(), List.of(new VideoOutcome(0, Optional.of(video), Optional.empty()))));
             DatasetResult result = dataset.assemble(new AssembleRequest("clips", outcomes, config.pipeline(), staging));
             DatasetRequest request = new DatasetRequest(
-                    "clips", outcomes, 1, config.pipeline(), staging, false, Optional.empty(), false);
+                    "clips", outcomes, 1, config.pipeline(), staging, false, Optional.empty(), "", 0, Optional.empty());
             Publication.ofJob(
-                    new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result),
+                    new StagedLabels(
+                            new OpenedLabels(
+                                    request,
+                                    out.uri(),
+                                    "job",
+                                    0,
+                                    /* untracked= */ false,
+                                    List.of(),
+                                    /* guarded= */ false),
+                            result),
                     storage,
                     config,
                     done -> {});

@@ -237,8 +237,19 @@ class PublishingFaultsTest {
         String staging = out.resolve(OutputNames.STAGING).resolve("run").uri();
         DatasetResult result = stage(videos(3, 2).subList(1, 3), staging);
         DatasetRequest request = new DatasetRequest(
-                "clips", result.outcomes(), 2, labelling.pipeline(), staging, false, Optional.empty(), false);
-        return new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
+                "clips",
+                result.outcomes(),
+                2,
+                labelling.pipeline(),
+                staging,
+                false,
+                Optional.empty(),
+                "",
+                0,
+                Optional.empty());
+        return new StagedLabels(
+                new OpenedLabels(request, out.uri(), "job", 0, /* untracked= */ false, List.of(), /* guarded= */ false),
+                result);
     }
 
     @Test
@@ -387,8 +398,17 @@ class PublishingFaultsTest {
                 staging,
                 false,
                 Optional.empty(),
-                false);
-        OpenedLabels opened = new OpenedLabels(request, output.uri(), "job", System.currentTimeMillis());
+                "",
+                0,
+                Optional.empty());
+        OpenedLabels opened = new OpenedLabels(
+                request,
+                output.uri(),
+                "job",
+                System.currentTimeMillis(),
+                /* untracked= */ false,
+                List.of(),
+                /* guarded= */ false);
         Publication.ofJob(new StagedLabels(opened, result), storage, CONFIG, done -> {});
     }
 
@@ -409,8 +429,19 @@ class PublishingFaultsTest {
         String staging = out.resolve(OutputNames.STAGING).resolve("run").uri();
         DatasetResult result = stage(videos(2, 2), staging);
         DatasetRequest request = new DatasetRequest(
-                "clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty(), false);
-        return new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
+                "clips",
+                result.outcomes(),
+                2,
+                CONFIG.pipeline(),
+                staging,
+                false,
+                Optional.empty(),
+                "",
+                0,
+                Optional.empty());
+        return new StagedLabels(
+                new OpenedLabels(request, out.uri(), "job", 0, /* untracked= */ false, List.of(), /* guarded= */ false),
+                result);
     }
 
     /** A project in which FlowCut's track of each video gave way to a drawn one. */
@@ -559,8 +590,19 @@ class PublishingFaultsTest {
         DatasetResult result = stage(videos, staging);
         direct.delete(Location.of(staging).resolve("masks/seed5-00001/00001.png"));
         DatasetRequest request = new DatasetRequest(
-                "clips", result.outcomes(), 2, CONFIG.pipeline(), staging, false, Optional.empty(), false);
-        StagedLabels labels = new StagedLabels(new OpenedLabels(request, out.uri(), "job", 0), result);
+                "clips",
+                result.outcomes(),
+                2,
+                CONFIG.pipeline(),
+                staging,
+                false,
+                Optional.empty(),
+                "",
+                0,
+                Optional.empty());
+        StagedLabels labels = new StagedLabels(
+                new OpenedLabels(request, out.uri(), "job", 0, /* untracked= */ false, List.of(), /* guarded= */ false),
+                result);
         Map<String, String> before = published(files());
         assertThatThrownBy(() -> Publication.ofJob(labels, storage, CONFIG, done -> {}))
                 .hasMessageContaining("masks/seed5-00001: holds 1 masks for 2 frames");

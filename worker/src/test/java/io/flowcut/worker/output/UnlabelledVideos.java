@@ -119,7 +119,19 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
         ArtifactRef none = JsonLines.store(store, List.of());
         return VideoTracks.replace(
                 store,
-                new VideoResult(info, none, none, none, 0, 0, 0, List.of(), List.of(0), Optional.empty()),
+                new VideoResult(
+                        info,
+                        none,
+                        none,
+                        none,
+                        0,
+                        0,
+                        0,
+                        List.of(),
+                        List.of(0),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()),
                 List.of(track(content)),
                 MatchingConfig.DEFAULT,
                 Optional.empty());

@@ -108,7 +108,19 @@ class HtmlReportTest {
                 StoredJson.write(store, index),
                 List.of());
         ArtifactRef ref = JsonLines.store(store, tracks.tracks());
-        return new VideoResult(info, any, ref, any, frames, 1, 0, List.of(), List.of(0, frames / 2), Optional.empty());
+        return new VideoResult(
+                info,
+                any,
+                ref,
+                any,
+                frames,
+                1,
+                0,
+                List.of(),
+                List.of(0, frames / 2),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static OutputSummary summary(String name, List<VideoResult> videos) {

@@ -102,7 +102,19 @@ class ReviewBenchmark {
                         .probe(new VideoSource(name(video), video.toUri().toString(), Optional.empty()));
                 VideoResult result = VideoTracks.replace(
                         store,
-                        new VideoResult(info, none, none, none, 0, 0, 0, List.of(), List.of(0), Optional.empty()),
+                        new VideoResult(
+                                info,
+                                none,
+                                none,
+                                none,
+                                0,
+                                0,
+                                0,
+                                List.of(),
+                                List.of(0),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty()),
                         tracks.apply(info),
                         MatchingConfig.DEFAULT,
                         Optional.empty());
@@ -119,10 +131,27 @@ class ReviewBenchmark {
                     .stageOn(new OutputSnapshot(storage.files(), store, Location.of(out)))
                     .result();
             DatasetRequest request = new DatasetRequest(
-                    "review", found, outcomes.size(), config.pipeline(), staging, false, Optional.empty(), false);
+                    "review",
+                    found,
+                    outcomes.size(),
+                    config.pipeline(),
+                    staging,
+                    false,
+                    Optional.empty(),
+                    "",
+                    0,
+                    Optional.empty());
             Publication.ofJob(
                     new StagedLabels(
-                            new OpenedLabels(request, out.toString(), "job", System.currentTimeMillis()), result),
+                            new OpenedLabels(
+                                    request,
+                                    out.toString(),
+                                    "job",
+                                    System.currentTimeMillis(),
+                                    /* untracked= */ false,
+                                    List.of(),
+                                    /* guarded= */ false),
+                            result),
                     storage,
                     config,
                     done -> {});

@@ -199,7 +199,9 @@ class DatasetScaleTest {
                     folder.resolve("out").toUri().toString(),
                     false,
                     Optional.empty(),
-                    false);
+                    "",
+                    0,
+                    Optional.empty());
         }
     }
 }

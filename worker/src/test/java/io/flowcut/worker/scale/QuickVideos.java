@@ -103,7 +103,19 @@ final class QuickVideos {
                     new StepStats("ncut", FRAMES, 0, 0.5),
                     new StepStats("crf", FRAMES, 0, 0.5),
                     new StepStats("matching", FRAMES, 0, 0.5));
-            return new VideoResult(info, index, tracks, segments, 1, 1, 0, stats, List.of(0), Optional.empty());
+            return new VideoResult(
+                    info,
+                    index,
+                    tracks,
+                    segments,
+                    1,
+                    1,
+                    0,
+                    stats,
+                    List.of(0),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         private static void report(String dataset, VideoEnd end) {

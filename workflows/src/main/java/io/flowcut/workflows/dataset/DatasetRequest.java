@@ -15,8 +15,6 @@ import java.util.Optional;
  * @param output URI of the folder that receives annotations.json, segments.json and masks/
  * @param searchAttributes whether the service knows our search attributes
  * @param resumeFrom state of an earlier run of the same workflow; empty at first
- * @param newerVideos whether the manifest or the recorded outcomes have added fields. A worker of 913ce73d would fail the job when it
- *     reads them from the store; it cannot read a request that says so, and leaves the job to a newer one.
  * @param promptsPath {@code prompts.path} as an absolute path, for run.json; the job's id has it as it was given
  * @param duplicateRows the rows of its lists that repeat an earlier one, for run.json
  * @param leftOut what lies below its inputs and is in no video, for run.json; empty where that is nothing
@@ -30,7 +28,6 @@ public record DatasetRequest(
         String output,
         boolean searchAttributes,
         Optional<DatasetCheckpoint> resumeFrom,
-        @Added boolean newerVideos,
         @Added String promptsPath,
         @Added int duplicateRows,
         @Added Optional<ArtifactRef> leftOut) {
@@ -40,30 +37,6 @@ public record DatasetRequest(
         if (videos < 0) {
             throw new IllegalArgumentException("videos must not be negative: " + videos);
         }
-    }
-
-    /** Without prompts. */
-    public DatasetRequest(
-            String name,
-            ArtifactRef manifest,
-            int videos,
-            PipelineConfig config,
-            String output,
-            boolean searchAttributes,
-            Optional<DatasetCheckpoint> resumeFrom,
-            boolean newerVideos) {
-        this(
-                name,
-                manifest,
-                videos,
-                config,
-                output,
-                searchAttributes,
-                resumeFrom,
-                newerVideos,
-                "",
-                0,
-                Optional.empty());
     }
 
     /** The same request under another name, or for another folder. */
@@ -76,7 +49,6 @@ public record DatasetRequest(
                 otherOutput,
                 searchAttributes,
                 resumeFrom,
-                newerVideos,
                 promptsPath,
                 duplicateRows,
                 leftOut);
@@ -92,7 +64,6 @@ public record DatasetRequest(
                 output,
                 searchAttributes,
                 resumeFrom,
-                newerVideos,
                 promptsPath,
                 duplicateRows,
                 leftOut);
@@ -108,14 +79,12 @@ public record DatasetRequest(
                 output,
                 searchAttributes,
                 Optional.empty(),
-                newerVideos,
                 promptsPath,
                 duplicateRows,
                 leftOut);
     }
 
-    public DatasetRequest resumingFrom(DatasetCheckpoint state, boolean newerOutcomes) {
-        boolean newer = newerVideos || newerOutcomes;
+    public DatasetRequest resumingFrom(DatasetCheckpoint state) {
         return new DatasetRequest(
                 name,
                 manifest,
@@ -124,7 +93,6 @@ public record DatasetRequest(
                 output,
                 searchAttributes,
                 Optional.of(state),
-                newer,
                 promptsPath,
                 duplicateRows,
                 leftOut);

@@ -207,7 +207,7 @@ public final class LabelVideosImpl extends StagedWorkflow implements RequestWork
             next = 0;
             left = failedVideos;
         }
-        return left > 0 ? Optional.of(request.resumingFrom(checkpoint(), false)) : Optional.empty();
+        return left > 0 ? Optional.of(request.resumingFrom(checkpoint())) : Optional.empty();
     }
 
     /** Writes the labels of all videos as one dataset, once none is left to label. */

@@ -42,10 +42,6 @@ public interface RequestActivities {
             aliases = aliases == null ? List.of() : List.copyOf(aliases);
         }
 
-        public OpenedLabels(DatasetRequest request, String output, String job, long startedMillis) {
-            this(request, output, job, startedMillis, /* untracked= */ false, List.of(), /* guarded= */ false);
-        }
-
         /** These labels with other videos left to do. */
         OpenedLabels with(DatasetRequest rest) {
             return new OpenedLabels(rest, output, job, startedMillis, untracked, aliases, guarded);

@@ -33,18 +33,6 @@ public record TrainingRequest(
         contest = contest == null ? Optional.empty() : contest;
     }
 
-    /** Without a champion. */
-    public TrainingRequest(
-            String name,
-            String dataset,
-            String output,
-            TrainingConfig config,
-            Optional<String> registerAs,
-            boolean searchAttributes,
-            Optional<TrainingState> resumeFrom) {
-        this(name, dataset, output, config, registerAs, searchAttributes, resumeFrom, Optional.empty());
-    }
-
     public TrainingRequest with(Optional<Contest> other) {
         return new TrainingRequest(name, dataset, output, config, registerAs, searchAttributes, resumeFrom, other);
     }

@@ -1,8 +1,6 @@
 package io.flowcut.workflows.upgrade;
 
 import java.lang.reflect.RecordComponent;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,19 +16,6 @@ public final class AddedFields {
 
     public static boolean leftOut(RecordComponent field, @Nullable Object value) {
         return field.isAnnotationPresent(Added.class) && isDefault(value);
-    }
-
-    /** Whether the JSON of a value has an added field, at any depth. */
-    public static boolean inUse(@Nullable Object value) {
-        if (value instanceof Record record) {
-            return Arrays.stream(record.getClass().getRecordComponents()).anyMatch(field -> {
-                Object part = value(field, record);
-                return field.isAnnotationPresent(Added.class) ? !isDefault(part) : inUse(part);
-            });
-        }
-        return (value instanceof Optional<?> optional && inUse(optional.orElse(null)))
-                || (value instanceof Map<?, ?> map && inUse(map.values()))
-                || (value instanceof Collection<?> all && all.stream().anyMatch(AddedFields::inUse));
     }
 
     public static Object value(RecordComponent field, Record record) {

@@ -70,7 +70,18 @@ public interface VideoActivities {
         public VideoResult of(VideoInfo video, List<StepStats> steps, List<Integer> shots) {
             VideoInfo info = described.orElse(video);
             return new VideoResult(
-                    info, chunks, tracks, segments, maskCount, trackCount, segmentCount, steps, shots, naming);
+                    info,
+                    chunks,
+                    tracks,
+                    segments,
+                    maskCount,
+                    trackCount,
+                    segmentCount,
+                    steps,
+                    shots,
+                    naming,
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         public MatchingResult with(VideoInfo video) {

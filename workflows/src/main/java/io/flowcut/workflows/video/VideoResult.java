@@ -38,33 +38,6 @@ public record VideoResult(
         origin = origin == null ? Optional.empty() : origin;
     }
 
-    /** A result without a plan. */
-    public VideoResult(
-            VideoInfo info,
-            ArtifactRef chunks,
-            ArtifactRef tracks,
-            ArtifactRef segments,
-            int maskCount,
-            int trackCount,
-            int segmentCount,
-            List<StepStats> stats,
-            List<Integer> shots,
-            Optional<Naming> naming) {
-        this(
-                info,
-                chunks,
-                tracks,
-                segments,
-                maskCount,
-                trackCount,
-                segmentCount,
-                stats,
-                shots,
-                naming,
-                Optional.empty(),
-                Optional.empty());
-    }
-
     public String videoId() {
         return info.source().videoId();
     }

@@ -94,7 +94,9 @@ class RestartTest {
                 "file:/out",
                 false,
                 Optional.empty(),
-                false);
+                "",
+                0,
+                Optional.empty());
 
         assertThat(label(workers, cuts).stats()).map(StepStats::step).contains("features", "ncut");
     }

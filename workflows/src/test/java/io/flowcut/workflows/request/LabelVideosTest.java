@@ -66,7 +66,10 @@ class LabelVideosTest {
                     request(videos, new DatasetConfig(4, 50, 1000, "", /* append= */ false)),
                     "file:/labels/",
                     "flowcut-labels",
-                    1);
+                    1,
+                    false,
+                    List.of(),
+                    false);
         }
 
         @Override

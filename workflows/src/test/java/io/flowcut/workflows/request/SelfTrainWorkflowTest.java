@@ -76,7 +76,13 @@ class SelfTrainWorkflowTest {
 
         private static OpenedLabels labels(String folder) {
             return new OpenedLabels(
-                    LabellingWorkers.request(1, DatasetConfig.DEFAULT), "file:/loop/" + folder, folder, 1);
+                    LabellingWorkers.request(1, DatasetConfig.DEFAULT),
+                    "file:/loop/" + folder,
+                    folder,
+                    1,
+                    /* untracked= */ false,
+                    List.of(),
+                    /* guarded= */ false);
         }
 
         @Override
@@ -95,6 +101,7 @@ class SelfTrainWorkflowTest {
                             Settings.with(TrainingConfig.DEFAULT, Map.of("rounds", rounds, "network", network)),
                             Optional.empty(),
                             false,
+                            Optional.empty(),
                             Optional.empty()),
                     PipelineConfig.DEFAULT,
                     Optional.empty());

@@ -24,7 +24,14 @@ public class FakeRequests implements RequestActivities {
 
     @Override
     public OpenedLabels openLabels(Object request) {
-        return new OpenedLabels(read(request, DatasetRequest.class), "file:/labels/", "flowcut-labels", 1);
+        return new OpenedLabels(
+                read(request, DatasetRequest.class),
+                "file:/labels/",
+                "flowcut-labels",
+                1,
+                /* untracked= */ false,
+                List.of(),
+                /* guarded= */ false);
     }
 
     @Override

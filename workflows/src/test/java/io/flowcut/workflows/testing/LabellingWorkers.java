@@ -222,7 +222,9 @@ public final class LabellingWorkers {
                 "file:/out",
                 false,
                 Optional.empty(),
-                false);
+                "",
+                0,
+                Optional.empty());
     }
 
     /** The histories of all runs of a workflow, in order, from the given first run on. */

@@ -107,7 +107,14 @@ class TrainingWorkflowTest {
         TrainingConfig config = new TrainingConfig(
                 NetworkConfig.DEFAULT, loop, AugmentationConfig.DEFAULT, new RoundsConfig(rounds, 0.5, 0.3));
         return new TrainingRequest(
-                "t", "file:/data/", "file:/out/", config, Optional.of("flowcut"), false, Optional.empty());
+                "t",
+                "file:/data/",
+                "file:/out/",
+                config,
+                Optional.of("flowcut"),
+                false,
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Test

@@ -100,7 +100,16 @@ class NamingWorkflowTest {
                 LabellingWorkers.start(environment, new FakeSteps(), recorder).job("set");
 
         workflow.label(new DatasetRequest(
-                "set", FakeSteps.ref("manifest"), 1, config, "file:/out", false, Optional.empty(), false));
+                "set",
+                FakeSteps.ref("manifest"),
+                1,
+                config,
+                "file:/out",
+                false,
+                Optional.empty(),
+                "",
+                0,
+                Optional.empty()));
 
         assertThat(calls).containsExactly(expected.split(","));
         assertThat(workflow.progress().gpu().seconds()).isEqualTo(gpuSeconds);

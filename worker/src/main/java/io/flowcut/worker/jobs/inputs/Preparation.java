@@ -26,7 +26,6 @@ import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.upgrade.AddedFields;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
 import java.io.InputStream;
@@ -116,7 +115,6 @@ public record Preparation(
                 Stream.concat(unused.faulty().stream(), found.stream()).toList();
         try (ArtifactSink sink = storage.artifacts().create("application/jsonl")) {
             videos.forEach(video -> sink.write(Json.line(video)));
-            boolean newer = AddedFields.inUse(videos);
             return new DatasetRequest(
                     name,
                     sink.commit(),
@@ -125,7 +123,6 @@ public record Preparation(
                     output,
                     attributes,
                     Optional.empty(),
-                    newer,
                     promptsPath(config),
                     unused.duplicates(),
                     Optional.of(unused.leftOut())

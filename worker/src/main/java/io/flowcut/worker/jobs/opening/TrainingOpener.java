@@ -68,6 +68,7 @@ public record TrainingOpener(
 
     /** The request with exactly these settings, and without a champion. */
     public TrainingRequest request(TrainingConfig config) {
-        return new TrainingRequest(name, dataset, output.uri(), config, registerAs, attributes, Optional.empty());
+        return new TrainingRequest(
+                name, dataset, output.uri(), config, registerAs, attributes, Optional.empty(), Optional.empty());
     }
 }

@@ -38,6 +38,7 @@ class InputStateTest {
                 TrainingConfig.DEFAULT,
                 Optional.of(model),
                 false,
+                Optional.empty(),
                 Optional.empty());
     }
 
