@@ -17,7 +17,7 @@ import java.util.Set;
  * batch as it is. The new videos form new batches.
  */
 final class Batching {
-    private final PackedAssembly.Sizes sizes;
+    private final PackedLayoutWriter.Sizes sizes;
     private final Iterable<VideoResult> videos;
 
     /** The earlier videos that are still there, by the numbers of their batches and in their order. */
@@ -29,7 +29,7 @@ final class Batching {
         void accept(int number, List<VideoResult> batch) throws IOException;
     }
 
-    Batching(PackedAssembly.Sizes sizes, List<PackedManifest.Batch> earlier, Iterable<VideoResult> videos) {
+    Batching(PackedLayoutWriter.Sizes sizes, List<PackedManifest.Batch> earlier, Iterable<VideoResult> videos) {
         this.sizes = sizes;
         this.videos = videos;
         Set<String> present = new HashSet<>();

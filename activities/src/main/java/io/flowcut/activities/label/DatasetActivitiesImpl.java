@@ -62,7 +62,7 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
     public DatasetResult assemble(AssembleRequest request) {
         return ActivityBoundary.call(progress -> {
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-                DatasetResult result = new JobAssembly(store, names, outputs, request, progress).process();
+                DatasetResult result = new JobOutputBuilder(store, names, outputs, request, progress).process();
                 return result.after(StepStats.timed("assemble", time.seconds()));
             }
         });

@@ -110,9 +110,9 @@ public final class DatasetAssembly {
         String labels;
         try {
             labels = request.config().dataset().packed()
-                    ? new PackedAssembly(store, names, checked, PackedAssembly.Sizes.STANDARD, progress)
+                    ? new PackedLayoutWriter(store, names, checked, PackedLayoutWriter.Sizes.STANDARD, progress)
                             .write(header, videos, output, earlier, totals)
-                    : new JsonAssembly(store, names, checked, videos, wholeBytes, totals, progress)
+                    : new JsonLayoutWriter(store, names, checked, videos, wholeBytes, totals, progress)
                             .write(header, output);
         } catch (IOException | UncheckedIOException e) {
             Throwable cause = e instanceof IOException ? e : Objects.requireNonNull(e.getCause());

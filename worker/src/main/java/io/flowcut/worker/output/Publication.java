@@ -13,7 +13,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CorrectionState;
 import io.flowcut.activities.label.DatasetAssembly;
-import io.flowcut.activities.label.JobAssembly;
+import io.flowcut.activities.label.JobOutputBuilder;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputManifest;
@@ -121,7 +121,8 @@ public final class Publication {
             LOG.info("{} has changed since the job read it, so the labels are assembled again", root);
             AssembleRequest again =
                     new AssembleRequest(request.name(), assembly.ofTheJob(), request.config(), request.output());
-            assembly = new JobAssembly(store, FrameNames.stored(store), files, again, writer.progress()).stageOn(base);
+            assembly = new JobOutputBuilder(store, FrameNames.stored(store), files, again, writer.progress())
+                    .stageOn(base);
             staging.lookAgain();
         }
         DatasetResult made = assembly.result();

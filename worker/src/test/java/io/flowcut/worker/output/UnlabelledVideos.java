@@ -13,7 +13,7 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.Corrections;
-import io.flowcut.activities.label.JobAssembly;
+import io.flowcut.activities.label.JobOutputBuilder;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
@@ -91,7 +91,7 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
         }
         AssembleRequest assembly =
                 new AssembleRequest(request.name(), outcomes.flush(), request.config(), request.output());
-        JobAssembly step = new JobAssembly(
+        JobOutputBuilder step = new JobOutputBuilder(
                 storage.artifacts(), FrameNames.stored(storage.artifacts()), storage.files(), assembly, done -> {});
         return new StagedLabels(opened, step.stageOn(output().snapshot()).result());
     }

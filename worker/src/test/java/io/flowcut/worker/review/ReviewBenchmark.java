@@ -7,7 +7,7 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.collection.OutputSnapshot;
-import io.flowcut.activities.label.JobAssembly;
+import io.flowcut.activities.label.JobOutputBuilder;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
@@ -122,7 +122,7 @@ class ReviewBenchmark {
             }
             ArtifactRef found = new Outcomes(store).append(new OutcomesRequest(Optional.empty(), outcomes));
             String staging = StagingFolder.in(Location.of(out), false).uri();
-            DatasetResult result = new JobAssembly(
+            DatasetResult result = new JobOutputBuilder(
                             store,
                             FrameNames.stored(store),
                             storage.files(),

@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The last step before publishing: joins the videos of a job with a snapshot of its output, and stages what the output lacks of their labels. */
-public record JobAssembly(
+public record JobOutputBuilder(
         ArtifactStore store, FrameNames names, FileSystem files, AssembleRequest request, StepProgress progress) {
-    private static final Logger LOG = LoggerFactory.getLogger(JobAssembly.class);
+    private static final Logger LOG = LoggerFactory.getLogger(JobOutputBuilder.class);
 
     DatasetResult process() {
         return stage(new OutputSnapshot(files, store, output()), /* inTurn= */ false)

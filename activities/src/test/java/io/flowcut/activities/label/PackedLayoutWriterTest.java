@@ -46,9 +46,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PackedAssemblyTest {
+class PackedLayoutWriterTest {
     private static final int SIDE = 200;
-    private static final PackedAssembly.Sizes SMALL = new PackedAssembly.Sizes(2, 1000, 4);
+    private static final PackedLayoutWriter.Sizes SMALL = new PackedLayoutWriter.Sizes(2, 1000, 4);
 
     @TempDir
     Path out;
@@ -94,10 +94,11 @@ class PackedAssemblyTest {
                 Optional.empty());
     }
 
-    private void write(PackedAssembly.Sizes sizes, StepProgress progress, VideoResult... videos) throws IOException {
+    private void write(PackedLayoutWriter.Sizes sizes, StepProgress progress, VideoResult... videos)
+            throws IOException {
         ArtifactRef outcomes = new Outcomes(store).append(new OutcomesRequest(Optional.empty(), List.of()));
         CheckedTracks checked = new CheckedTracks(DiskFiles.FAST, out.toString(), store, outcomes);
-        new PackedAssembly(
+        new PackedLayoutWriter(
                         store, video -> new ComputedList<>(video.frames(), i -> "img " + i), checked, sizes, progress)
                 .write(
                         new LabelHeader("test", "flowcut", null, List.of("dust", "cell")),
@@ -143,7 +144,7 @@ class PackedAssemblyTest {
         try (S3Server server = new S3Server(out);
                 AnyFiles files = new AnyFiles(server.options("", out))) {
             out = server.file("out");
-            write(PackedAssembly.Sizes.STANDARD, done -> {}, video("a", 330, track));
+            write(PackedLayoutWriter.Sizes.STANDARD, done -> {}, video("a", 330, track));
 
             LabelledDataset dataset =
                     DatasetFinder.openOutput(files, Location.of("s3://" + S3Server.BUCKET + "/out"), out);

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the packed layout, a batch of videos at a time. The parts of a batch are named after its content, so another attempt
  * goes on with the first part that is missing, a correction rewrites one batch, and new videos rewrite none.
  */
-record PackedAssembly(
+record PackedLayoutWriter(
         ArtifactStore store, FrameNames names, CheckedTracks checked, Sizes sizes, StepProgress progress) {
     private static final int KEY_DIGITS = 16;
 

@@ -37,7 +37,7 @@ import java.util.function.Function;
 import org.apache.commons.lang3.function.Failable;
 
 /** Writes annotations.json and segments.json. Each lists its videos first and then their objects, so these are four passes over the videos. For one use. */
-final class JsonAssembly {
+final class JsonLayoutWriter {
     private final ArtifactStore store;
     private final FrameNames names;
     private final CheckedTracks checked;
@@ -56,7 +56,7 @@ final class JsonAssembly {
      * @param wholeBytes the tracks of a video stay whole as long as its masks take no more bytes of memory
      * @param totals is told the tracks of each class, and warnings
      */
-    JsonAssembly(
+    JsonLayoutWriter(
             ArtifactStore store,
             FrameNames names,
             CheckedTracks checked,
