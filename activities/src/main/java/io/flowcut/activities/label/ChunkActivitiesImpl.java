@@ -29,11 +29,11 @@ import java.util.function.Supplier;
 public record ChunkActivitiesImpl(Host host, Networks networks) implements ChunkActivities {
 
     @Override
-    public FlowDone estimateFlow(ChunkRequest chunk) {
-        return VideoSteps.call(chunk.video(), progress -> estimateFlow(chunk, progress));
+    public FlowDone estimateFlowAndObjectness(ChunkRequest chunk) {
+        return VideoSteps.call(chunk.video(), progress -> estimateFlowAndObjectness(chunk, progress));
     }
 
-    FlowDone estimateFlow(ChunkRequest chunk, StepProgress progress) {
+    FlowDone estimateFlowAndObjectness(ChunkRequest chunk, StepProgress progress) {
         VideoInfo video = chunk.video();
         FrameRange frames = chunk.frames();
         RequestedMethod method = chunk.config().method();

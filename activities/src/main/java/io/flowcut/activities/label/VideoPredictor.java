@@ -43,7 +43,7 @@ public record VideoPredictor(Host host, Networks networks, VideoProber prober, P
             ChunkRequest chunk = new ChunkRequest(video.view(), frames, config);
             if (!work.ofFirstPass(frames).allMatch(key -> host.store().has(key.hex()))) {
                 if (work.planner().hasFlow()) {
-                    chunks.estimateFlow(chunk, progress);
+                    chunks.estimateFlowAndObjectness(chunk, progress);
                 }
                 chunks.run(Step.PREDICT.label(), chunk, progress);
             }

@@ -2,6 +2,7 @@ package io.flowcut.workflows.video;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.temporal.activity.ActivityInterface;
+import io.temporal.activity.ActivityMethod;
 import java.util.Optional;
 
 /**
@@ -18,8 +19,9 @@ public interface ChunkActivities {
     @JsonIgnoreProperties(ignoreUnknown = true)
     record FlowDone(StepStats stats, String queue, Optional<StepStats> tokens) {}
 
-    /** Flow from each frame to those a stride later and earlier. */
-    FlowDone estimateFlow(ChunkRequest chunk);
+    /** Flow from each frame to those a stride later and earlier, and then its colours, objectness and instance embeddings. */
+    @ActivityMethod(name = "EstimateFlow")
+    FlowDone estimateFlowAndObjectness(ChunkRequest chunk);
 
     /** Features of the picture and the flow, for each token of a frame. */
     StepStats extractFeatures(ChunkRequest chunk);

@@ -183,7 +183,7 @@ final class HostSteps {
         for (Stage stage : stages) {
             String queue = queue(stage.queue());
             if (stage.is(Step.FLOW)) {
-                FlowDone flow = call(anyHost(queue), "Estimate optical flow").estimateFlow(chunk);
+                FlowDone flow = call(anyHost(queue), "Estimate optical flow").estimateFlowAndObjectness(chunk);
                 done.add(flow.stats());
                 flow.tokens().ifPresent(done::add);
                 // Workers that poll only the CPU queue have no queue of their own.

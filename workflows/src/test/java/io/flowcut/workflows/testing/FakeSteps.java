@@ -314,7 +314,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     }
 
     @Override
-    public FlowDone estimateFlow(ChunkRequest chunk) {
+    public FlowDone estimateFlowAndObjectness(ChunkRequest chunk) {
         return new FlowDone(chunkStep("flow", chunk), host, Optional.empty());
     }
 
