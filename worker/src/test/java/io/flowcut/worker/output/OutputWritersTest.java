@@ -3,6 +3,7 @@ package io.flowcut.worker.output;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.DiskFiles;
@@ -98,6 +99,21 @@ class OutputWritersTest {
                 .singleElement()
                 .satisfies(video -> store.verify(video.tracks()));
         assertThat(new Garbage(store).manifests()).hasSize(1);
+    }
+
+    @Test
+    void aJobThatMayReplaceNothingDoesNotCommitOverAVideoThatItLacks() throws IOException {
+        UnlabelledVideos jobs = onADisk();
+        jobs.append(give("a", 1));
+        Files.delete(folder.resolve("inbox/a.mp4"));
+        StagedLabels staged = jobs.stage(give("b", 2), false);
+        // As if it had been opened before the output gained the other video.
+        OpenedLabels early = staged.opened();
+        OpenedLabels guarded = new OpenedLabels(early.request(), early.output(), early.job(), early.startedMillis(), /* untracked= */ false, List.of(), /* guarded= */ true);
+
+        assertThatThrownBy(() -> jobs.publish(new StagedLabels(guarded, staged.result()))).hasMessageContainingAll("(a)", "--replace");
+
+        assertThat(ids(jobs)).containsExactly("a");
     }
 
     @Test

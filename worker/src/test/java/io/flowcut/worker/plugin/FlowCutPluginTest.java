@@ -3,6 +3,7 @@ package io.flowcut.worker.plugin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.temporal.client.WorkflowStub;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.jobs.status.JobStatus;
@@ -86,6 +87,12 @@ class FlowCutPluginTest {
                 .run(request);
     }
 
+    private static void run(WorkflowClient client, String workflow, Map<String, Object> request) {
+        WorkflowStub job = client.newUntypedWorkflowStub(workflow, WorkflowOptions.newBuilder().setTaskQueue(TaskQueues.CPU).build());
+        job.start(request);
+        job.getResult(Object.class);
+    }
+
     @Test
     @Tag("slow")
     void theLabelsOfAFolderGrowWithItNightByNight() throws IOException {
@@ -137,6 +144,18 @@ class FlowCutPluginTest {
             assertThat(label(service, nightly).state()).isEqualTo("doneWithSkippedVideos");
             assertThatThrownBy(() -> label(service, new LabelRequest(List.of("/else"), out.toString())))
                     .hasStackTraceContaining("/else: no such file or folder");
+
+            // No request removes labels or overwrites files unless it says so.
+            Files.move(videos(0).resolve("video-0"), folder.resolve("expired"));
+            assertThatThrownBy(() -> label(service, nightly)).hasStackTraceContaining("that its inputs lack (video-0)");
+            Path own = Files.createDirectory(folder.resolve("own"));
+            Files.writeString(own.resolve("train.json"), "the user's");
+            Files.writeString(own.resolve("config.json"), "the user's");
+            Map<String, Object> assembly = Map.of("labels", out.toString(), "output", own.toString());
+            assertThatThrownBy(() -> run(client, "AssembleDataset", assembly)).hasStackTraceContaining("train.json: is in the way");
+            run(client, "AssembleDataset", Map.of("labels", out.toString(), "output", own.toString(), "replace", true));
+            assertThatThrownBy(() -> run(client, "TrainModel", Map.of("dataset", own.toString(), "output", own.toString()))).hasStackTraceContaining("config.json: is in the way");
+
             factory.shutdown();
             factory.awaitTermination(20, TimeUnit.SECONDS);
             assertThat(factory.isTerminated()).isTrue();
