@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +51,13 @@ public record OverwriteGuard(FileSystem files, Location folder, boolean replace)
         if (!replace) {
             loss.get().ifPresent(labels -> refuse(folder, labels));
         }
+    }
+
+    /** Whether nothing is directly in the folder under any of these names, which takes one request. */
+    public boolean isFree(Collection<String> names) {
+        Set<String> present = new HashSet<>();
+        files.list(folder, entry -> present.add(entry.location().name()));
+        return Collections.disjoint(present, names);
     }
 
     /** Refuses if there is any file at these paths. */

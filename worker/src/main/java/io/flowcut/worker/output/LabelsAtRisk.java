@@ -2,6 +2,7 @@ package io.flowcut.worker.output;
 
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.collection.VideoIdentities;
@@ -22,6 +23,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -50,10 +52,10 @@ public final class LabelsAtRisk {
     private final OutputSnapshot published;
     private final OverwriteGuard guard;
 
-    private LabelsAtRisk(Storage storage, OutputSnapshot published, Location folder) {
+    private LabelsAtRisk(Storage storage, OutputSnapshot published, OverwriteGuard guard) {
         this.storage = storage;
         this.published = published;
-        guard = new OverwriteGuard(storage.files(), folder, /* replace= */ false);
+        this.guard = guard;
     }
 
     /**
@@ -62,15 +64,19 @@ public final class LabelsAtRisk {
      * @param append whether the job keeps the videos that it is not given
      */
     public static void check(Storage storage, Location folder, List<VideoSource> videos, boolean append) {
-        new LabelsAtRisk(storage, new OutputSnapshot(storage.files(), storage.artifacts(), folder), folder)
-                .check(videos, append);
+        OverwriteGuard guard = new OverwriteGuard(storage.files(), folder, /* replace= */ false);
+        if (!guard.isFree(
+                Stream.concat(FILES.stream(), Stream.of(OutputNames.MASKS)).toList())) {
+            new LabelsAtRisk(storage, new OutputSnapshot(storage.files(), storage.artifacts(), folder), guard)
+                    .check(videos, append);
+        }
     }
 
     /** Refuses the commit of such a job if the output has gained videos since the job was opened, as it may have before a workflow was reset. */
     static void checkCommit(Storage storage, Location folder, OutputSnapshot base, Iterable<VideoResult> next) {
         Set<String> removed = base.idsInTheFiles();
         next.forEach(video -> removed.remove(video.videoId()));
-        new LabelsAtRisk(storage, base, folder).guard.requireKept(() -> removal(removed));
+        new OverwriteGuard(storage.files(), folder, /* replace= */ false).requireKept(() -> removal(removed));
     }
 
     /** The paths of the PNGs of some videos. */
@@ -85,8 +91,25 @@ public final class LabelsAtRisk {
         published.findSummary().ifPresent(summary -> guard.requireKept(() -> lossWithin(videos, summary)));
         Set<String> own = idsWithOwnMasks();
         List<String> paths = new ArrayList<>(published.isEmpty() ? FILES : List.of());
+        if (hasChangedAnnotations()) {
+            paths.add(OutputNames.ANNOTATIONS);
+        }
         paths.addAll(masksOf(videos.stream().map(VideoSource::videoId).filter(id -> !own.contains(id))));
         guard.requireAbsent(paths);
+    }
+
+    /** Whether somebody has edited or replaced annotations.json. It is read only if it is younger than run.json. */
+    private boolean hasChangedAnnotations() {
+        Location file = guard.folder().resolve(OutputNames.ANNOTATIONS);
+        Optional<Instant> written = published.written();
+        return written.isPresent()
+                && storage.files()
+                        .statFile(file)
+                        .filter(entry -> entry.modified().isAfter(written.get()))
+                        .isPresent()
+                && Optional.ofNullable(published.summary().digests().annotations())
+                        .filter(digest -> !digest.equals(Sha256.of(storage.files(), file, bytes -> {})))
+                        .isPresent();
     }
 
     /** The first job into S3 writes its PNGs straight to their place, so an interrupted one has left some. */

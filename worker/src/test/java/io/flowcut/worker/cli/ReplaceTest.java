@@ -105,6 +105,8 @@ class ReplaceTest extends CommandTest {
         done(LABEL + "./one/frames --out ./out --replace");
         assertThat(mask).doesNotExist();
         assertThat(other).hasContent("the user's");
+        own("out/annotations.json");
+        refused(LABEL + "./one/frames --out ./out", "annotations.json");
     }
 
     @Test

@@ -334,7 +334,8 @@ class TableExportTest extends CommandTest {
     void aWrongOptionIsRefusedAndLeavesEarlierTables() throws IOException {
         labels("cage", along(1, 20, 30));
         succeed("export", path("labels"), "--format", "table", "--out", path("tables/cage.csv"));
-        assertThat(folder.resolve("tables").toFile().list()).containsExactlyInAnyOrder("cage.csv", "cage-tracks.csv");
+        assertThat(folder.resolve("tables").toFile().list())
+                .containsExactlyInAnyOrder("cage.csv", "cage-tracks.csv", ".flowcut");
 
         for (String wrong : List.of(
                 "--scale=0.5",
@@ -351,7 +352,7 @@ class TableExportTest extends CommandTest {
         assertThat(err.toString()).contains("cage: far=300,0,10,10 meets none of its 200x100 pixels");
         assertThat(run("export", path("labels"), "--format", "rle", "--out", path("a"), "--scale=1cm"))
                 .isEqualTo(ExitCode.USAGE);
-        assertThat(folder.resolve("tables").toFile().list()).hasSize(2);
+        assertThat(folder.resolve("tables").toFile().list()).hasSize(3);
     }
 
     /** A dark box of 16 by 10 pixels, whose centre is at x and on the row 55. */

@@ -3,7 +3,6 @@ package io.flowcut.worker.output;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.DiskFiles;
@@ -24,6 +23,7 @@ import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.edits.VideoRemoval;
 import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,9 +109,17 @@ class OutputWritersTest {
         StagedLabels staged = jobs.stage(give("b", 2), false);
         // As if it had been opened before the output gained the other video.
         OpenedLabels early = staged.opened();
-        OpenedLabels guarded = new OpenedLabels(early.request(), early.output(), early.job(), early.startedMillis(), /* untracked= */ false, List.of(), /* guarded= */ true);
+        OpenedLabels guarded = new OpenedLabels(
+                early.request(),
+                early.output(),
+                early.job(),
+                early.startedMillis(),
+                /* untracked= */ false,
+                List.of(),
+                /* guarded= */ true);
 
-        assertThatThrownBy(() -> jobs.publish(new StagedLabels(guarded, staged.result()))).hasMessageContainingAll("(a)", "--replace");
+        assertThatThrownBy(() -> jobs.publish(new StagedLabels(guarded, staged.result())))
+                .hasMessageContainingAll("(a)", "--replace");
 
         assertThat(ids(jobs)).containsExactly("a");
     }

@@ -3,7 +3,6 @@ package io.flowcut.worker.plugin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.temporal.client.WorkflowStub;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
 import io.flowcut.worker.jobs.status.JobStatus;
@@ -20,6 +19,7 @@ import io.temporal.client.WorkflowClientOptions;
 import io.temporal.client.WorkflowClientPlugin;
 import io.temporal.client.WorkflowFailedException;
 import io.temporal.client.WorkflowOptions;
+import io.temporal.client.WorkflowStub;
 import io.temporal.common.SimplePlugin;
 import io.temporal.common.converter.DefaultDataConverter;
 import io.temporal.worker.WorkerFactory;
@@ -88,7 +88,9 @@ class FlowCutPluginTest {
     }
 
     private static void run(WorkflowClient client, String workflow, Map<String, Object> request) {
-        WorkflowStub job = client.newUntypedWorkflowStub(workflow, WorkflowOptions.newBuilder().setTaskQueue(TaskQueues.CPU).build());
+        WorkflowStub job = client.newUntypedWorkflowStub(
+                workflow,
+                WorkflowOptions.newBuilder().setTaskQueue(TaskQueues.CPU).build());
         job.start(request);
         job.getResult(Object.class);
     }
@@ -152,9 +154,12 @@ class FlowCutPluginTest {
             Files.writeString(own.resolve("train.json"), "the user's");
             Files.writeString(own.resolve("config.json"), "the user's");
             Map<String, Object> assembly = Map.of("labels", out.toString(), "output", own.toString());
-            assertThatThrownBy(() -> run(client, "AssembleDataset", assembly)).hasStackTraceContaining("train.json: is in the way");
+            assertThatThrownBy(() -> run(client, "AssembleDataset", assembly))
+                    .hasStackTraceContaining("train.json: is in the way");
             run(client, "AssembleDataset", Map.of("labels", out.toString(), "output", own.toString(), "replace", true));
-            assertThatThrownBy(() -> run(client, "TrainModel", Map.of("dataset", own.toString(), "output", own.toString()))).hasStackTraceContaining("config.json: is in the way");
+            assertThatThrownBy(() ->
+                            run(client, "TrainModel", Map.of("dataset", own.toString(), "output", own.toString())))
+                    .hasStackTraceContaining("config.json: is in the way");
 
             factory.shutdown();
             factory.awaitTermination(20, TimeUnit.SECONDS);

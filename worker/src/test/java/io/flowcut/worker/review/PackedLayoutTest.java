@@ -4,6 +4,7 @@ import static io.flowcut.worker.review.Reviewed.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
@@ -83,7 +84,7 @@ class PackedLayoutTest {
         for (Path file : FileTree.files(folder.resolve(name))) {
             digests.put(folder.resolve(name).relativize(file).toString(), Sha256.of(file));
         }
-        digests.keySet().removeIf(path -> path.startsWith("."));
+        digests.keySet().removeIf(path -> path.startsWith(".") || path.endsWith(OutputNames.WRITTEN));
         return digests;
     }
 
