@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 /** Saves edits, each only on the labels that the person saw, and undoes them. Thread-safe. */
 final class Editor {
     /** Memory for what undoing restores; the oldest steps go first. */
-    private static final long HISTORY_BYTES = 256L << 20;
+    private static final long HISTORY_BYTES = 128L << 20;
 
     private final OpenLabels labels;
     private final Publisher publisher;

@@ -48,7 +48,10 @@ export const choose = (title, text, choices) => show(title, [element("p", text)]
  * @returns {Promise<string>} empty if it stays in the history
  */
 export const askToSkip = (title, reason) =>
-  choose(title, `${reason} You can skip this step to reach the others in the history.`, { "": "Keep it in the history", skip: "Skip it" });
+  choose(title, `${reason} You can skip this step to reach the others in the history.`, {
+    "": "Keep it in the history",
+    skip: "Skip it",
+  });
 
 /**
  * Asks for some values.
