@@ -30,6 +30,7 @@ import io.flowcut.activities.base.step.Failures;
 import io.flowcut.activities.base.step.FrameMethod;
 import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.motion.MotionProposer;
@@ -39,9 +40,14 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.upgrade.PlanVersion;
+import java.io.IOException;
 import java.lang.reflect.Field;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 
 /** The modules and the directions of their dependencies, as docs/architecture.md describes them. */
 @AnalyzeClasses(
@@ -331,6 +337,41 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.flowcut.worker.jobs.client", "io.flowcut.worker.cli");
+
+    /** An old output is converted as it is read, so all other code sees the current format. */
+    @ArchTest
+    static void oldFormatsOfOutputsAreKnownInOnePlace(JavaClasses classes) throws IOException {
+        // The last two convert what corrections lack, which takes the masks of a video.
+        Map<String, String> usersOfConverters = Map.of(
+                "OutputUpgrade", "OutputFormat|StoredOutput",
+                "GuessedOrigins", "EditOrigins",
+                "ReleasedScores", "ExportSource|ExportCommand");
+        usersOfConverters.forEach((converter, users) -> classes()
+                .that()
+                .haveSimpleName(converter)
+                .should()
+                .onlyHaveDependentClassesThat()
+                .haveNameMatching(".*\\.(" + converter + "|" + users + ")(\\$.*)?")
+                .check(classes));
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.(StoredSummary|EarlierLabels)")
+                .should()
+                .callMethod(StoredSummary.class, "formatVersion")
+                .check(classes);
+        Pattern oldFormat = Pattern.compile("\\b[Ff]ormats? ([1-9]|10)\\b");
+        List<String> naming = new ArrayList<>();
+        for (JavaClass type : classes.that(JavaClass.Predicates.TOP_LEVEL_CLASSES)) {
+            String name = type.getName();
+            Path source = Path.of("..", name.split("\\.")[2], "src/main/java", name.replace('.', '/') + ".java");
+            if (Files.exists(source)
+                    && oldFormat.matcher(Files.readString(source)).find()) {
+                naming.add(type.getSimpleName());
+            }
+        }
+        // A file of corrections has a version of its own.
+        assertThat(naming).as("classes that name an old format").containsOnly("OutputUpgrade", "CorrectionFile");
+    }
 
     /** Training stands on top of labelling: it reads what labelling wrote. */
     @ArchTest

@@ -184,8 +184,8 @@ public final class OutputWriter implements AutoCloseable {
     }
 
     /**
-     * Called before a correction is stored. Releases up to 0.7.0 did not record which corrections their labels have, so after a kill nobody could tell that
-     * these lack the new one.
+     * Called before a correction is stored. It records which corrections the labels have, if their manifest does not. After a kill, readers could
+     * otherwise not tell that the labels lack the new one.
      */
     public void recordCorrections(OutputSnapshot present) {
         if (present.writtenWith().isEmpty() && !present.lacksCorrections() && present.isCurrent()) {

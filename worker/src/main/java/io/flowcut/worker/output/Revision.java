@@ -66,7 +66,7 @@ public final class Revision {
     }
 
     /**
-     * Leaves some videos out, and returns the number of those that are left. A removal that an earlier release has left half done is finished.
+     * Leaves some videos out, and returns the number of those that are left.
      *
      * @throws FlowCutException of type BadInput when the output lacks one of them, or would be left without any
      */
@@ -120,7 +120,7 @@ public final class Revision {
 
     /** @param around is given the step that replaces the published labels, and runs it */
     public void commit(Consumer<Runnable> around) {
-        SummaryFacts facts = SummaryFacts.of(output, base);
+        SummaryFacts facts = SummaryFacts.of(base.summary());
         // It is read first, so that an edit which is saved meanwhile counts as missing, and the next revision writes
         // it.
         CorrectionState corrections = CorrectionState.read(files, output.root());

@@ -1,6 +1,5 @@
 package io.flowcut.worker.output;
 
-import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.video.input.LeftOutFiles;
@@ -51,8 +50,7 @@ public record SummaryFacts(
     }
 
     /** The facts that the run.json of some labels has. */
-    static SummaryFacts of(Output output, OutputSnapshot labels) {
-        StoredSummary run = labels.summary();
+    static SummaryFacts of(StoredSummary run) {
         return new SummaryFacts(
                 run.name(),
                 ConfigLoader.ofRun(run.config().sections()),

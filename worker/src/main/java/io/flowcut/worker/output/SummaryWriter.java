@@ -59,7 +59,6 @@ import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.Warning;
-import io.flowcut.workflows.video.WarningTexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -231,7 +230,7 @@ final class SummaryWriter {
                 : List.of();
     }
 
-    /** None where an earlier release has read them. */
+    /** Empty where the job has left no summary of its prompts. */
     private List<LabelSummary> prompts() {
         Location file = folder.resolve(OutputNames.PROMPTS);
         Optional<byte[]> kept = storage.files().read(file);
@@ -251,8 +250,11 @@ final class SummaryWriter {
     /** The warnings about the collection, those about its videos, and whether the job has found next to nothing. */
     private List<Warning> warnings(DatasetResult result, CollectionChanges changes, VideoDetails details) {
         List<Warning> warnings = new ArrayList<>(changes.warningDetails());
-        warnings.addAll(
-                labels.manifest().map(OutputManifest::warnings).orElseGet(() -> WarningTexts.read(result.warnings())));
+        warnings.addAll(labels.manifest()
+                .map(OutputManifest::warnings)
+                .orElseGet(() -> result.warnings().stream()
+                        .map(text -> Warning.ofOutput(Warning.OTHER, text))
+                        .toList()));
         // Fewer masks than that cannot be in half of the frames. Those in which nothing moves are expected to have
         // none.
         if (!config.pipeline().method().labelsGivenFramesAlone()
@@ -276,7 +278,7 @@ final class SummaryWriter {
                 .orElseThrow();
     }
 
-    /** Null where the run's own settings tell it, since commands up to 0.6.0 refuse a run.json with further fields. */
+    /** Null where the video was labelled with the settings that run.json records for its job. */
     private @Nullable RecordedOrigin origin(VideoResult video, CollectionChanges changes, String startedAt) {
         VideoOrigin origin = video.origin().orElse(null);
         if (origin == null) {
