@@ -94,11 +94,9 @@ class OutputSequencesTest {
      * @param names the class that a person gave its track, also while the video is not in the output
      */
     private record Model(Map<Integer, Path> places, Map<Integer, String> names) {
-        /** A video keeps its labels unless other content is at its place and its own is nowhere. */
-        Model appending(Map<Integer, Path> labelled, Map<Integer, Path> inputs) {
+        /** Every video keeps its labels, also when other content is at its place. */
+        Model appending(Map<Integer, Path> labelled) {
             Map<Integer, Path> next = new HashMap<>(places);
-            next.entrySet()
-                    .removeIf(video -> !inputs.containsKey(video.getKey()) && labelled.containsValue(video.getValue()));
             next.putAll(labelled);
             return new Model(next, names);
         }
@@ -278,7 +276,7 @@ class OutputSequencesTest {
                 default -> log.add("at once");
             }
             UnaryOperator<Model> change =
-                    model -> append ? model.appending(labelled, inputs) : new Model(inputs, model.names());
+                    model -> append ? model.appending(labelled) : new Model(inputs, model.names());
             boolean done = attempt(35, () -> writer().publish(staged.get(0)), true);
             if (!done && random.nextBoolean()) {
                 log.add("retry");
