@@ -72,13 +72,7 @@ public final class OutputSnapshot {
     private boolean checksTheStore;
 
     /** A video of the labels. */
-    public record Listed(String videoId, String uri, String digest) {
-        /** Whether an input is this video: it lies in its place, or else has its content, for which it is read. */
-        public boolean isAt(String input, Storage storage) {
-            return input.equals(uri)
-                    || VideoContent.among(storage, input, Set.of(digest)).isPresent();
-        }
-    }
+    public record Listed(String videoId, String uri, String digest) {}
 
     public OutputSnapshot(FileSystem files, ArtifactStore store, Location root) {
         this.files = files;

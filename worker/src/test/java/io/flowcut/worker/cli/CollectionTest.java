@@ -182,7 +182,7 @@ class CollectionTest extends CommandTest {
     }
 
     @Test
-    void aVideoThatIsGivenAgainIsReplacedOnlyIfItOrItsSettingsHaveChanged() throws Exception {
+    void aVideoThatIsGivenAgainIsReplacedOnlyIfItsSettingsHaveChanged() throws Exception {
         Path touched = clip("videos/a", 0);
         clip("videos/b", 1);
         labelled("videos");
@@ -201,10 +201,10 @@ class CollectionTest extends CommandTest {
 
         clip("videos/b", 2);
         labelled("videos", "--append");
-        assertThat(warnings()).contains("replaced the labels of 1 video whose content has changed: b");
+        assertThat(out.toString()).contains("added 1 video, replaced 0 and kept 2");
         labelled("moved", "--append", "--replace", "--end", "40f");
-        assertThat(out.toString()).contains("added 0 videos, replaced 1 and kept 1");
-        assertThat(ids()).containsExactly("a", "b");
+        assertThat(out.toString()).contains("added 0 videos, replaced 1 and kept 2");
+        assertThat(ids()).containsExactly("a", "b", "b-2");
         assertThat(folder.resolve("out/masks/a").toFile().list()).hasSize(40);
     }
 

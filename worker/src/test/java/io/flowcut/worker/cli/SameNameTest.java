@@ -88,7 +88,7 @@ class SameNameTest extends CommandTest {
         move("videos/day3/cam.mp4", "kept/cam.mp4");
         move("videos/day2/cam.mp4", "videos/day3/cam.mp4");
         label("labels");
-        assertThat(ids("labels")).isEqualTo(Map.of("day1/cam.mp4", "day1_cam", "day3/cam.mp4", "cam-2"));
+        assertThat(ids("labels")).isEqualTo(Map.of("day1/cam.mp4", "day1_cam", "day3/cam.mp4", "cam"));
         assertThat(checked("labels")).isEmpty();
         assertThat(warnings("labels")).contains("checked/cam-2.json: the corrections are kept but not applied");
 

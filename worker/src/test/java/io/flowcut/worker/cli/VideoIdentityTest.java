@@ -74,6 +74,8 @@ class VideoIdentityTest extends CommandTest {
         drawACar("cam");
 
         clip("cam.mp4", 1, FRAMES + 1);
+        assertThat(label("videos", "--layout", "packed")).isNotZero();
+        assertThat(err.toString()).contains("would remove the labels of 1 video", "--replace");
         labelled("videos", "--append");
         clip("cam.mp4", 2, FRAMES + 2);
         Files.writeString(folder.resolve("list.csv"), "path,video_id\nvideos/cam.mp4,cam\n");
