@@ -1,5 +1,6 @@
 package io.flowcut.worker.service;
 
+import com.google.common.collect.ObjectArrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -216,7 +217,8 @@ class JobsTest {
             assertThat(lastLine(cluster.run(submit)).get("state").asText()).isEqualTo("done");
 
             clip("videos/clip", 5);
-            assertThat(lastLine(cluster.run(submit)).get("state").asText()).isEqualTo("started");
+            assertThat(cluster.run(submit).err()).contains("would remove the labels of 1 video");
+            assertThat(lastLine(cluster.run(ObjectArrays.concat(submit, "--replace"))).get("state").asText()).isEqualTo("started");
             assertThat(cluster.result(job).exitCode()).isZero();
             assertThat(framesLabelled(cluster.out())).isEqualTo(5);
         }

@@ -253,7 +253,7 @@ class UnattendedJobsTest {
 
     @Test
     void whateverEndsAsDoneHasWholeLabelsOfItsOwnInputsAndMlflowAgrees() throws Exception {
-        Path pool = mice(1, 4);
+        Path pool = mice(1, 6);
         assertThat(Cluster.run(Map.of(), Cluster.quick("label", pool.toString(), "--out=" + folder.resolve("expected")))
                         .exitCode())
                 .isZero();
@@ -315,10 +315,9 @@ class UnattendedJobsTest {
         }
     }
 
-    /** Starts a night of a schedule with the inputs and settings of the commands, which so needs no "replace". */
+    /** Starts a night of a schedule with the inputs and settings of the commands. A video may have other frames than the published one. */
     private void schedule(Output output) throws Exception {
-        LabelRequest request = new LabelRequest(List.of(output.videos.toString()), output.folder.toString())
-                .with(Cluster.quickSettings());
+        LabelRequest request = new LabelRequest(List.of(output.videos.toString()), output.folder.toString(), Cluster.quickSettings(), Optional.empty(), /* replace= */ true, /* append= */ false);
         String night = cluster.trigger(request);
         if (awaitOpening(night)) {
             output.job = night;
@@ -369,8 +368,10 @@ class UnattendedJobsTest {
 
     /** Adds a video, which makes another job, or gives one other content, which makes the same job start anew. */
     private void changeInputs(Output output, Path pool, Random random) throws Exception {
-        String name = "video-" + random.nextInt(3);
-        int content = random.nextInt(4);
+        int number = random.nextInt(3);
+        String name = "video-" + number;
+        // No two names share a content, since an id would follow its content to the other name.
+        int content = 2 * number + random.nextInt(2);
         if (output.submitted.containsKey(name)) {
             // A job makes no promise for a file that changes while it is read.
             tell(output, "cancel");

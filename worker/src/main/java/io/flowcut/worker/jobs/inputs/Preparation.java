@@ -83,10 +83,12 @@ public record Preparation(
         Location folder = Location.of(OutputManifest.published(output));
         Optional<AppendTarget> target =
                 config.dataset().append() ? Optional.of(new AppendTarget(storage, folder)) : Optional.empty();
-        target.ifPresentOrElse(
-                collection -> collection.reserveIds(known),
-                () -> known.recogniseBy(new VideoIdentities(
-                        new OutputSnapshot(storage.files(), storage.artifacts(), folder), storage)));
+        if (target.isPresent()) {
+            target.get().reserveIds(known);
+        } else if (!known.ids().isEmpty()) {
+            OutputSnapshot published = new OutputSnapshot(storage.files(), storage.artifacts(), folder);
+            known.recogniseBy(new VideoIdentities(published, storage));
+        }
         Inputs inputs = resolve(named, config, known);
         Prepared found = withPrompts(inputs, config);
         PipelineConfig settings = ClassInputs.read(config, storage);

@@ -96,21 +96,22 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
     }
 
     private OpenedLabels open(PipelineConfig given, PipelineConfig resolved, boolean relabels, Consumer<String> claim) {
-        FileSystem files = preparation.storage().files();
-        Optional<FileSystem.Entry> lastJob = asked.append() ? output().lastPublication(files) : Optional.empty();
-        Consumer<DatasetRequest> admit = found -> {
-            claim.accept(WorkflowIds.dataset(found));
-            if (asked.append() && !output().lastPublication(files).equals(lastJob)) {
-                // The ids of the new videos may be taken by now.
-                throw new OutputTaken(output().place(), "a job that has just added to it", "", Optional.empty());
-            }
-            requireNothingLost(videosOf(found));
-            if (!asked.replace() && !asked.append() && !relabels) {
-                output().requireOwn(preparation.storage(), List.of(found, byInputs(given, found)));
-            }
-        };
-        return stage(
-                given, () -> preparation.request(asked.inputs(), name(), asAsked(resolved), output().uri(), admit));
+        return stage(given, () -> {
+            FileSystem files = preparation.storage().files();
+            // An interrupted commit has been finished by now, so it is not taken for that of another job.
+            Optional<FileSystem.Entry> lastJob = asked.append() ? output().lastPublication(files) : Optional.empty();
+            return preparation.request(asked.inputs(), name(), asAsked(resolved), output().uri(), found -> {
+                claim.accept(WorkflowIds.dataset(found));
+                if (asked.append() && !output().lastPublication(files).equals(lastJob)) {
+                    // The ids of the new videos may be taken by now.
+                    throw new OutputTaken(output().place(), "a job that has just added to it", "", Optional.empty());
+                }
+                requireNothingLost(videosOf(found));
+                if (!asked.replace() && !asked.append() && !relabels) {
+                    output().requireOwn(preparation.storage(), List.of(found, byInputs(given, found)));
+                }
+            });
+        });
     }
 
     /** Refuses a job with these videos if it would destroy labels or files, unless it was told to replace them. */
