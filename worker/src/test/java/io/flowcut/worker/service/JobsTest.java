@@ -1,10 +1,10 @@
 package io.flowcut.worker.service;
 
-import com.google.common.collect.ObjectArrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.ObjectArrays;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.DemoClipFolder;
@@ -218,7 +218,10 @@ class JobsTest {
 
             clip("videos/clip", 5);
             assertThat(cluster.run(submit).err()).contains("would remove the labels of 1 video");
-            assertThat(lastLine(cluster.run(ObjectArrays.concat(submit, "--replace"))).get("state").asText()).isEqualTo("started");
+            assertThat(lastLine(cluster.run(ObjectArrays.concat(submit, "--replace")))
+                            .get("state")
+                            .asText())
+                    .isEqualTo("started");
             assertThat(cluster.result(job).exitCode()).isZero();
             assertThat(framesLabelled(cluster.out())).isEqualTo(5);
         }

@@ -317,7 +317,13 @@ class UnattendedJobsTest {
 
     /** Starts a night of a schedule with the inputs and settings of the commands. A video may have other frames than the published one. */
     private void schedule(Output output) throws Exception {
-        LabelRequest request = new LabelRequest(List.of(output.videos.toString()), output.folder.toString(), Cluster.quickSettings(), Optional.empty(), /* replace= */ true, /* append= */ false);
+        LabelRequest request = new LabelRequest(
+                List.of(output.videos.toString()),
+                output.folder.toString(),
+                Cluster.quickSettings(),
+                Optional.empty(),
+                /* replace= */ true,
+                /* append= */ false);
         String night = cluster.trigger(request);
         if (awaitOpening(night)) {
             output.job = night;

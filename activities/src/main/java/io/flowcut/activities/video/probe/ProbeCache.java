@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * @param settled whether the files are old enough to be remembered
  */
 record ProbeCache(ArtifactStore store, String key, boolean settled) {
-    private static final String VERSION = "probe-16";
+    private static final String VERSION = "probe-17";
     private static final Duration SETTLED = Duration.ofSeconds(3);
 
     private record Remembered(
