@@ -166,6 +166,15 @@ class MotCommandsTest extends CommandTest {
         assertThat(Files.readAllLines(folder.resolve("mots.txt")))
                 .noneMatch(line -> line.startsWith("1 "))
                 .contains("6" + outside);
+
+        succeed("export", path("out"), "--format", "mot-gt", "--out", path("truth"));
+        assertThat(folder.resolve("truth/seed5-00000/seqinfo.ini"))
+                .content()
+                .contains("seqLength=4\n", "sourceFrames=3,4,5,6\n");
+        assertThat(folder.resolve("truth/seed5-00000/gt/gt.txt")).content().startsWith("1,");
+        assertThat(evaluate("truth", "out").get("HOTA").asDouble()).isEqualTo(1);
+        assertThat(run("export", path("out"), "--format", "mot-gt", "--out", path("gt.txt")))
+                .isEqualTo(ExitCode.USAGE);
     }
 
     @Test

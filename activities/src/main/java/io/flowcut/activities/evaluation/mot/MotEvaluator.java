@@ -9,6 +9,7 @@ import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
+import io.flowcut.activities.formats.labels.MotLabels;
 import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.StoredSummary;
@@ -211,10 +212,14 @@ public final class MotEvaluator {
         }
     }
 
-    /** A sequence with a seqinfo.ini is annotated to its end. Of any other text, nothing is known after its last line. */
+    /** A sequence with a seqinfo.ini is annotated to its end, or in the frames that it lists. Of any other text, nothing is known after its last line. */
     private static IntStream frames(Sequence truth, Sequence found, FirstFrames first, boolean toTheEnd) {
         if (!truth.text()) {
             return IntStream.of(truth.frames());
+        }
+        int[] annotated = MotLabels.sourceFrames(truth.source());
+        if (annotated.length > 0) {
+            return IntStream.of(annotated);
         }
         IntStream predicted = IntStream.of(found.frames()).map(frame -> frame - first.shift());
         return IntStream.concat(IntStream.of(truth.frames()), predicted)

@@ -10,7 +10,7 @@ public enum ExportFormat {
     yolo(Unit.FRAMES, Images.FOR_TRAINING, Unlabelled.SILENT, YoloExport::write),
     yolo_boxes(Unit.FRAMES, Images.FOR_TRAINING, Unlabelled.SILENT, YoloExport::writeBoxes),
     mot(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, MotExport::writeBoxes),
-    mot_gt(Unit.FRAMES, Images.NONE, Unlabelled.WARNS, MotExport::writeGroundTruth),
+    mot_gt(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, MotExport::writeGroundTruth),
     mots(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, MotExport::writeMasks),
     coco(Unit.FRAMES, Images.FOR_TRAINING_UNLESS_JSON, Unlabelled.SILENT, CocoExport::write),
     labelstudio(Unit.FRAMES, Images.SHOWN, Unlabelled.SILENT, LabelStudioExport::write),

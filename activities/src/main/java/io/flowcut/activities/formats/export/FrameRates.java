@@ -17,26 +17,29 @@ record FrameRates(Export export, DatasetImages images) {
 
     private static final double FASTEST = 240;
 
-    /** The rate of all frames of a video. Where the labels do not know it, it is the usual rate, and the user is told. */
-    double recorded(LabelledVideo video) {
+    /** The rate of the labelled frames of a video. Where the labels do not know it, it is the usual rate, and the user is told. */
+    double ofLabelled(LabelledVideo video) {
         OptionalDouble known = knownRate(video);
         if (known.isEmpty()) {
             noteOnce("videos whose frames have no times count as 25 frames a second");
         }
-        return rounded(known.orElse(VideoIndex.USUAL_RATE));
+        return rounded(labelledShare(video) * known.orElse(VideoIndex.USUAL_RATE));
     }
 
     /** The rate for a copy that has the labelled frames of a video alone. */
     double played(LabelledVideo video) {
-        int[] labelled = export.dataset().labelledFrames(video);
-        double share =
-                labelled.length < 2 ? 1 : (labelled.length - 1.0) / (labelled[labelled.length - 1] - labelled[0]);
+
         double rate = rounded(knownRate(video).orElse(VideoIndex.USUAL_RATE));
         if (rate < SLOWEST || rate > FASTEST) {
             noteOnce("time-lapses and high-speed recordings are played at 25 of their frames a second");
             rate = VideoIndex.USUAL_RATE;
         }
-        return rounded(share * rate);
+        return rounded(labelledShare(video) * rate);
+    }
+
+    private double labelledShare(LabelledVideo video) {
+        int[] labelled = export.dataset().labelledFrames(video);
+        return labelled.length < 2 ? 1 : (labelled.length - 1.0) / (labelled[labelled.length - 1] - labelled[0]);
     }
 
     private OptionalDouble knownRate(LabelledVideo video) {

@@ -5,10 +5,12 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
+import io.flowcut.activities.formats.labels.MotLabels;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.LayeredMasks;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -88,16 +91,28 @@ final class MotExport {
         return objects;
     }
 
-    /** {@code frame,id,left,top,width,height,1,class,1} in a sequence folder for each video, or in the one file that was named. */
+    /**
+     * {@code frame,id,left,top,width,height,1,class,1} in a sequence folder for each video, or in the one file that was named. A frame without rows counts
+     * as empty, so a sequence consists of the labelled frames alone.
+     */
     static long writeGroundTruth(Export export) {
         MotExport mot = new MotExport(export, Rows.GROUND_TRUTH_BOXES);
+        boolean renumbered = mot.dataset.videos().stream().anyMatch(mot::lacksFrames);
+        if (renumbered && export.isFile(ENDING)) {
+            throw FlowCutException.config("--out: " + export.target()
+                    + " cannot say which frames were labelled; name a folder, which gets a seqinfo.ini");
+        }
         long objects = export.isFile(ENDING) ? mot.write() : export.images().with(mot::writeSequences);
-        if (mot.dataset.videos().stream()
-                .anyMatch(video -> mot.dataset.coverage(video).frames().count() < video.frames())) {
-            export.note("frames that were not labelled have no rows, so a tracker's boxes in them count as false");
+        if (renumbered) {
+            export.note("only the labelled frames are in the ground truth, numbered from 1; " + MotLabels.SOURCE_FRAMES
+                    + " in seqinfo.ini has their numbers in the video");
         }
         mot.noteLimitsOfBoxes();
         return objects;
+    }
+
+    private boolean lacksFrames(LabelledVideo video) {
+        return dataset.labelledFrames(video).length < video.frames();
     }
 
     private void noteLimitsOfBoxes() {
@@ -158,12 +173,17 @@ final class MotExport {
             String ending = "."
                     + StringUtils.substringAfterLast(
                             images.withTrueEndings(video).get(0), ".");
-            String rate = BigDecimal.valueOf(new FrameRates(export, images).recorded(video))
+            String rate = BigDecimal.valueOf(new FrameRates(export, images).ofLabelled(video))
                     .stripTrailingZeros()
                     .toPlainString();
+            int[] frames = dataset.labelledFrames(video);
+            String numbers = IntStream.of(frames)
+                    .mapToObj(frame -> String.valueOf(frame + 1))
+                    .collect(Collectors.joining(",", MotLabels.SOURCE_FRAMES + "=", "\n"));
             folder.write(
                     name + "/seqinfo.ini",
-                    SEQUENCE.formatted(name, ending, rate, video.frames(), video.width(), video.height()));
+                    SEQUENCE.formatted(name, ending, rate, frames.length, video.width(), video.height())
+                            + (lacksFrames(video) ? numbers : ""));
         }
         return objects;
     }
@@ -172,10 +192,12 @@ final class MotExport {
         SeenObjects seen = new SeenObjects(dataset, video);
         Rle ignored = dataset.coverage(video).ignored();
         folder.write(file, out -> {
+            int written = 0;
             for (int frame : dataset.labelledFrames(video)) {
+                int number = rows == Rows.GROUND_TRUTH_BOXES ? ++written : frame + 1;
                 List<SeenObject> inFrame = new ArrayList<>(seen.in(frame));
                 inFrame.sort(Comparator.comparingLong(object -> object.track().id()));
-                String lines = rows == Rows.MASKS ? masks(frame + 1, inFrame, ignored) : boxes(frame + 1, inFrame);
+                String lines = rows == Rows.MASKS ? masks(number, inFrame, ignored) : boxes(number, inFrame);
                 out.write(lines.getBytes(StandardCharsets.US_ASCII));
             }
         });

@@ -2,6 +2,7 @@ package io.flowcut.activities.formats.labels;
 
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
@@ -43,6 +44,9 @@ public record MotLabels(
     /** The classes of MOTS, from 1. */
     public static final List<String> MOTS_CLASSES = List.of("car", "pedestrian");
 
+    /** FlowCut's own key in seqinfo.ini, for a sequence of only some frames of its video. It lists their numbers in the video, from 1. */
+    public static final String SOURCE_FRAMES = "sourceFrames";
+
     private static final int MOST_CLASSES = 2000;
     private static final String INFO = "../../seqinfo.ini";
     private static final Pattern BENCHMARK = Pattern.compile("\\bMOTS?\\d\\d-\\d\\d");
@@ -66,14 +70,31 @@ public record MotLabels(
         List<LabelFile> files = new ArrayList<>();
         paths.forEach((name, path) ->
                 files.add(LabelFile.onDisk(path, name, path.toFile().length())));
-        Function<LabelFile, String> info = file -> {
-            Path path = LabelImages.follow(file.location(), INFO).path().orElseThrow();
-            long size = path.toFile().length();
-            return Files.isRegularFile(path) ? LabelFile.onDisk(path, "", size).text() : "";
-        };
+        Function<LabelFile, String> info = file -> infoOnDisk(file.location());
         List<String> classes = new ComputedList<>(MOST_CLASSES, i -> Integer.toString(i + 1));
         new MotLabels(files, info, new MotColumns(files, any -> {}), new MotClasses(classes, 1, /* listed= */ true, ""))
                 .read((file, label) -> labels.accept(label));
+    }
+
+    private static String infoOnDisk(Location file) {
+        Path path = LabelImages.follow(file, INFO).path().orElseThrow();
+        return Files.isRegularFile(path)
+                ? LabelFile.onDisk(path, "", path.toFile().length()).text()
+                : "";
+    }
+
+    /** The {@link #SOURCE_FRAMES} of a file's sequence; none where it has all frames of its video. */
+    public static int[] sourceFrames(Path file) {
+        return sourceFrames(infoOnDisk(Location.of(file)));
+    }
+
+    private static int[] sourceFrames(String info) {
+        Matcher list = Pattern.compile(SOURCE_FRAMES + "\\h*=(.*)").matcher(info);
+        return Pattern.compile("\\d{1,9}")
+                .matcher(list.find() ? list.group(1) : "")
+                .results()
+                .mapToInt(number -> Integer.parseInt(number.group()))
+                .toArray();
     }
 
     @Override
@@ -99,11 +120,16 @@ public record MotLabels(
             Label.Image video = layout.isNormalised()
                     ? new Label.Image(file.name(), 0, 1, 1)
                     : new Label.Image(file.name(), 0, side(sequence, "imWidth"), side(sequence, "imHeight"));
+            int[] sourceFrames = sourceFrames(sequence);
             NumberRow.forEach(file, row -> {
                 if (layout.isIgnored(row)) {
                     sink.leaveOut(layout.hasMasks() ? "ignore regions" : "rows flagged as ignored");
                 }
-                sink.accept(file, MotColumns.hasMask(row) ? mask(file.name(), row) : box(video, row));
+                sink.accept(
+                        file,
+                        MotColumns.hasMask(row)
+                                ? mask(file.name(), row)
+                                : box(video.at(frame(row, sourceFrames)), row));
             });
         }
     }
@@ -113,8 +139,20 @@ public record MotLabels(
         return value.find() ? Integer.parseInt(value.group(1)) : 0;
     }
 
-    private Label box(Label.Image video, NumberRow row) {
-        int origin = video.normalised() ? 0 : 1;
+    /** The number of a row's frame in its video. */
+    private static int frame(NumberRow row, int[] sourceFrames) {
+        int frame = row.whole(0);
+        if (sourceFrames.length == 0) {
+            return frame;
+        }
+        if (frame < 1 || frame > sourceFrames.length) {
+            throw row.broken(SOURCE_FRAMES + " in seqinfo.ini has no frame " + frame);
+        }
+        return sourceFrames[frame - 1];
+    }
+
+    private Label box(Label.Image image, NumberRow row) {
+        int origin = image.normalised() ? 0 : 1;
         double left = row.number(2) - origin;
         double top = row.number(3) - origin;
         if (row.number(4) < 0 || row.number(5) < 0) {
@@ -123,7 +161,7 @@ public record MotLabels(
         Shape.Kind kind = layout.isIgnored(row) ? Shape.Kind.IGNORED : Shape.Kind.BOX;
         Shape box = Shape.of(kind, left, top, left + row.number(4), top + row.number(5));
         Long identity = row.whole(1) < 0 ? null : Long.valueOf(row.whole(1));
-        return new Label(video.at(row.whole(0)), identity, numbering.name(layout.classOf(row)), box);
+        return new Label(image, identity, numbering.name(layout.classOf(row)), box);
     }
 
     private Label mask(String name, NumberRow row) {
