@@ -147,6 +147,7 @@ record DatasetCard(
         text.append(", quality score at least " + config.minScore());
         text.append(", each mask at least " + config.minArea() + " of the image, ");
         text.append(config.valShare() + " of the videos for validation (seed " + config.seed() + ").");
+        text.append(" A single recording is split by time instead, and the frames of a gap are left out.");
         text.append(" Digest " + digest + ".\n\n");
         text.append("Masks that people drew or checked are not filtered. Left out"
                 + (evidence.isEmpty() ? "" : " of the chosen frames") + ": " + leftOut.text() + ".\n\n");

@@ -6,14 +6,15 @@ import com.google.common.collect.Multiset;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.output.FrameSample;
+import io.flowcut.activities.output.Placement;
 import io.flowcut.activities.output.Split;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -21,11 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The videos of all selections as those of one dataset: a video that several label outputs hold, or one of them under
- * several ids, is one, by its content and region; different ones with the same id get names of their own; and each lies on
- * one side of the {@link Split}. None of it depends on the order in which the outputs were named.
+ * several ids, is one, by its content and region; different ones with the same id get names of their own; and each is in
+ * one split. A video that the {@link Split} divides by time becomes two. None of it depends on the order in which the outputs were named.
  */
 final class DatasetVideos {
     private static final int DIGEST_DIGITS = 8;
+    private static final String VALIDATION_PART = "-val";
 
     private DatasetVideos() {}
 
@@ -36,7 +38,7 @@ final class DatasetVideos {
      * @param offset where its first segment begins, in bytes from the start of the selection's segments
      * @param segments number of its segments, at least 1
      * @param ignored the pixels that were not looked at; null where there are none
-     * @param split the side that an annotated dataset has it on, {@code train} or {@code val}; null where it says none
+     * @param split the one that an annotated dataset has it in, {@code train}, {@code val} or {@code test}; null where it says none
      * @param evidence where its {@link VideoEvidence} begins, counted like the offset; null where its labels were not sorted
      * @param background true for an image without objects, and else null
      */
@@ -74,9 +76,19 @@ final class DatasetVideos {
      * A video of the dataset.
      *
      * @param name unique in the dataset: the video's id, with the beginning of its digest where two share one
+     * @param folder that of its frames' files; it differs from the name in the validation part of a divided video
      * @param sources where its segments stand; one whose video has not expired comes first
+     * @param range the frames that the dataset may have of it
      */
-    record DatasetVideo(String name, List<Source> sources, boolean validation) {
+    record DatasetVideo(String name, String folder, List<Source> sources, boolean validation, FrameRange range) {
+        boolean has(int frame) {
+            return range.first() <= frame && frame < range.end();
+        }
+
+        boolean isWhole() {
+            return range.size() == video().frames();
+        }
+
         /** The video as the first of its sources knows it. */
         IndexedVideo video() {
             return sources.get(0).video();
@@ -97,8 +109,7 @@ final class DatasetVideos {
     static List<DatasetVideo> of(
             Map<String, List<IndexedVideo>> selections,
             Split split,
-            Function<IndexedVideo, Optional<FrameSample>> samples,
-            Function<IndexedVideo, Optional<Split.LabelledFile>> files,
+            Function<Source, Split.Reader> readers,
             Predicate<IndexedVideo> expired) {
         Map<String, List<Source>> byDigest = new TreeMap<>();
         selections.forEach((segments, indexed) -> {
@@ -116,23 +127,39 @@ final class DatasetVideos {
             sources.sort(order);
             ids.add(sources.get(0).video().videoId());
         }
-        List<Split.Video> videos = selections.values().stream()
-                .flatMap(List::stream)
-                .map(video -> new Split.Video(
-                        video.digest(),
-                        video.uri(),
-                        video.frames(),
-                        /* hasObjects= */ video.background() == null && !expired.test(video),
-                        Optional.ofNullable(video.split()),
-                        () -> samples.apply(video),
-                        files.apply(video)))
-                .toList();
-        Set<String> validation = split.validation(videos);
+        List<Split.Video> videos = new ArrayList<>();
+        selections.forEach((segments, indexed) -> indexed.forEach(video -> videos.add(new Split.Video(
+                video.digest(),
+                video.uri(),
+                video.frames(),
+                /* hasObjects= */ video.background() == null && !expired.test(video),
+                Optional.ofNullable(video.split()),
+                readers.apply(new Source(segments, video))))));
+        Map<String, Placement> placements = split.place(videos);
         List<DatasetVideo> all = new ArrayList<>();
         byDigest.forEach((digest, sources) -> {
             IndexedVideo video = sources.get(0).video();
             String suffix = ids.count(video.videoId()) > 1 ? "-" + digest.substring(0, DIGEST_DIGITS) : "";
-            all.add(new DatasetVideo(video.videoId() + suffix, sources, validation.contains(video.digest())));
+            String id = video.videoId() + suffix;
+            String name = id;
+            for (String side : List.of(Split.TRAIN, Split.VAL)) {
+                Optional<FrameRange> range =
+                        Objects.requireNonNull(placements.get(video.digest())).range(side, video.frames());
+                if (range.isEmpty()) {
+                    continue;
+                }
+                DatasetVideo part = new DatasetVideo(name, id, sources, side.equals(Split.VAL), range.get());
+                if (part.isWhole()
+                        || sources.stream()
+                                .anyMatch(source -> readers.apply(source)
+                                        .framesWithObjects()
+                                        .anyMatch(part::has))) {
+                    all.add(part);
+                    do {
+                        name += VALIDATION_PART;
+                    } while (ids.contains(name));
+                }
+            }
         });
         all.sort(Comparator.comparing(DatasetVideo::name));
         return all;

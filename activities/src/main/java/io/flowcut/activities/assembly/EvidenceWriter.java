@@ -22,7 +22,7 @@ final class EvidenceWriter {
             if (parts.isEmpty()) {
                 continue;
             }
-            VideoEvidence evidence = VideoEvidence.merged(video.name(), parts);
+            VideoEvidence evidence = share(video, VideoEvidence.merged(video.name(), parts));
             out.write(Json.line(evidence));
             counts = counts.plus(evidence.counts());
             windows += evidence.heldBack().size();
@@ -44,6 +44,18 @@ final class EvidenceWriter {
             });
             progress.finished(windows);
         }
+    }
+
+    /** Of a video that is divided by time, each part gets its own frames. The first one gets the counts and the held-back windows, which are not trained on. */
+    private static VideoEvidence share(DatasetVideo part, VideoEvidence all) {
+        if (part.isWhole()) {
+            return all;
+        }
+        List<VideoEvidence.Frame> frames =
+                all.frames().stream().filter(one -> part.has(one.frame())).toList();
+        return part.name().equals(part.folder())
+                ? new VideoEvidence(all.video(), all.counts(), frames, all.heldBack())
+                : new VideoEvidence(all.video(), VideoEvidence.Counts.NONE, frames, List.of());
     }
 
     boolean isEmpty() {

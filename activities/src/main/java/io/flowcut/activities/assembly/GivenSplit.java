@@ -31,8 +31,10 @@ import org.yaml.snakeyaml.error.YAMLException;
 
 /** The split that an annotated dataset states: in its data.yaml, by lists of images, or by the names of its files and folders, in this order. */
 final class GivenSplit {
-    private static final Pattern SIDE = Pattern.compile("(?i)(?:(train|training)|val|valid|validation|test)\\d*");
+    private static final Pattern SIDE =
+            Pattern.compile("(?i)(?:(train|training)|val|valid|validation|(test(?:ing|-dev|-challenge)?))\\d*");
     private static final List<String> KEYS = List.of("train", "val", "valid", "validation", "test");
+    private static final List<String> PURPOSES = List.of(Split.TRAIN, Split.VAL, Split.TEST);
     private static final List<String> FOLDERS_OF_LISTS =
             List.of("", "ImageSets/Segmentation/", "ImageSets/Main/", "ImageSets/");
 
@@ -43,6 +45,7 @@ final class GivenSplit {
     private final Location root;
     private final ListMultimap<String, Entry> byName = ArrayListMultimap.create();
     private final Map<Location, String> sides = new HashMap<>();
+    private final boolean listsAll;
     private final List<String> warnings = new ArrayList<>();
 
     /**
@@ -61,14 +64,24 @@ final class GivenSplit {
             }
         }
         // Paths are often those of another machine, so their ends are compared: with the folder, or else without it.
-        for (int least = 2; least > 0 && !hasBothSides(); least--) {
+        for (int least = 2; least > 0 && !hasTwoSplits(); least--) {
             for (Location image : images) {
                 match(image, least).ifPresent(side -> sides.put(image, side));
             }
         }
-        if (!hasBothSides()) {
-            sides.clear();
-            if (byName.values().stream().map(Entry::side).distinct().count() > 1
+        listsAll = hasTwoSplits();
+        if (!listsAll) {
+            // A list of test images counts by itself, unless it has all images.
+            sides.values().removeIf(side -> !side.equals(Split.TEST));
+            if (sides.keySet().containsAll(images)) {
+                sides.clear();
+            }
+            if (byName.values().stream()
+                                    .map(Entry::side)
+                                    .filter(side -> !side.equals(Split.TEST))
+                                    .distinct()
+                                    .count()
+                            > 1
                     && byName.values().stream().map(Entry::names).distinct().count() > 1) {
                 warnings.add(named
                         + ": the split that it lists is not used, since one side has none of its labelled images");
@@ -82,8 +95,8 @@ final class GivenSplit {
         }
     }
 
-    private boolean hasBothSides() {
-        return sides.containsValue(Split.TRAIN) && sides.containsValue(Split.VAL);
+    private boolean hasTwoSplits() {
+        return sides.containsValue(Split.TRAIN) && (sides.containsValue(Split.VAL) || sides.containsValue(Split.TEST));
     }
 
     private Optional<Location> yaml(Location named) {
@@ -150,11 +163,12 @@ final class GivenSplit {
     private void add(List<String> names, String key) {
         if (!names.isEmpty()) {
             byName.put(
-                    names.get(names.size() - 1), new Entry(names, key.equals(Split.TRAIN) ? Split.TRAIN : Split.VAL));
+                    names.get(names.size() - 1),
+                    new Entry(names, sideIn(Stream.of(key)).orElseThrow()));
         }
     }
 
-    /** The side of the entry that ends most like the image, or else like a folder around it. What is on both sides is not trained on. */
+    /** The side of the entry that ends most like the image, or else like a folder around it. What is listed twice is kept for the later purpose. */
     private Optional<String> match(Location image, int least) {
         List<String> all = names(String.join("/", image.names()));
         for (int end = all.size(); end > Math.max(0, root.names().size() - 1); end--) {
@@ -163,7 +177,7 @@ final class GivenSplit {
                     .filter(entry -> shared(entry.names(), own)
                             >= Math.min(least, entry.names().size()))
                     .max(Comparator.comparingInt((Entry entry) -> shared(entry.names(), own))
-                            .thenComparing(entry -> entry.side().equals(Split.VAL)));
+                            .thenComparing(entry -> PURPOSES.indexOf(entry.side())));
             if (best.isPresent()) {
                 return best.map(Entry::side);
             }
@@ -179,10 +193,10 @@ final class GivenSplit {
 
     /** Whether the dataset lists its sides, and this image is on neither. */
     boolean leavesOut(Location image) {
-        return !sides.isEmpty() && !sides.containsKey(image);
+        return listsAll && !sides.containsKey(image);
     }
 
-    /** {@code train} or {@code val}; null where the dataset does not say. */
+    /** {@code train}, {@code val} or {@code test}; null where the dataset does not say. */
     @Nullable
     String side(Location image, Location labels) {
         return Optional.ofNullable(sides.get(image))
@@ -203,7 +217,7 @@ final class GivenSplit {
     private static Optional<String> sideIn(Stream<String> words) {
         return words.map(SIDE::matcher)
                 .filter(Matcher::matches)
-                .map(side -> side.group(1) == null ? Split.VAL : Split.TRAIN)
+                .map(side -> side.group(1) != null ? Split.TRAIN : side.group(2) != null ? Split.TEST : Split.VAL)
                 .reduce((outer, inner) -> inner);
     }
 

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.Corrections;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.StoredSummary;
@@ -19,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What people said in the reviews of a dataset's labels, and which videos may share a side. It is read from run.json, since older workers would refuse it in a selection. */
+/** What people said in the reviews of a dataset's labels, and which frames were labelled. Both are read from run.json. */
 final class Reviews {
     /** Masks of each deleted track that a dataset has. */
     private static final int NEGATIVES = 4;
@@ -32,8 +33,8 @@ final class Reviews {
 
     private final Map<String, Estimate> estimates = new TreeMap<>();
 
-    /** By the SHA-256 of a video, whether all outputs that have it say so. */
-    private final Map<String, Boolean> sharesSide = new HashMap<>();
+    /** By the SHA-256 of a video, from its first to its last labelled frame in any output. */
+    private final Map<String, FrameRange> labelled = new HashMap<>();
 
     private boolean corrected;
 
@@ -45,8 +46,8 @@ final class Reviews {
                 StoredSummary.find(files, folder).ifPresent(run -> {
                     CheckedTracks.forEach(files, folder, run.videos(), this::add);
                     run.videos()
-                            .forEach(
-                                    video -> sharesSide.merge(video.digest(), video.sharesSide(), Boolean::logicalAnd));
+                            .forEach(video -> labelled.merge(
+                                    video.digest(), video.coverage().span(), FrameRanges::around));
                     Optional.ofNullable(run.estimate()).ifPresent(one -> estimates.put(selection.labels(), one));
                     run.videos().stream()
                             .filter(video -> !video.complete().isEmpty())
@@ -70,6 +71,7 @@ final class Reviews {
     /** Some masks of each track that people deleted. */
     List<TrackMask> negatives(DatasetVideo video) {
         return negatives.get(video.video().digest()).stream()
+                .filter(mask -> video.has(mask.frame()))
                 .sorted(Comparator.comparingInt(TrackMask::frame)
                         .thenComparing(mask -> mask.mask().compressed())
                         .thenComparing(TrackMask::score))
@@ -80,15 +82,20 @@ final class Reviews {
     List<FrameRange> complete(DatasetVideo video) {
         return video.sources().stream()
                 .map(source -> List.of(source.segments(), source.video().videoId()))
-                .flatMap(key -> complete.getOrDefault(key, List.of()).stream())
+                .flatMap(
+                        key -> FrameRanges.within(
+                                complete.getOrDefault(key, List.of()),
+                                video.range().first(),
+                                video.range().end())
+                                .stream())
                 .distinct()
                 .sorted(Comparator.comparingInt(FrameRange::first).thenComparingInt(FrameRange::end))
                 .toList();
     }
 
-    /** As in {@link Split.LabelledFile}. */
-    boolean sharesSide(DatasetVideos.IndexedVideo video) {
-        return sharesSide.getOrDefault(video.digest(), false);
+    /** From the first to the last labelled frame of a video's content. */
+    FrameRange labelled(DatasetVideos.IndexedVideo video) {
+        return labelled.getOrDefault(video.digest(), new FrameRange(0, video.frames()));
     }
 
     /** Whether people corrected or accepted any of the labels. */

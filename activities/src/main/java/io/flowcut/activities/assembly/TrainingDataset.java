@@ -18,6 +18,7 @@ import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.Split;
+import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
@@ -39,7 +40,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -50,6 +50,7 @@ import java.util.stream.Collectors;
  */
 record TrainingDataset(Storage storage) {
     private static final String DESCRIPTION = "dataset.json";
+    private static final int NAMED = 3;
 
     /** @throws FlowCutException of type BadInput when no segment passed the filters */
     AssemblyResult write(WriteRequest request, OutputFolder output, StepProgress progress) {
@@ -80,12 +81,21 @@ record TrainingDataset(Storage storage) {
                 index.values().stream().flatMap(List::stream).toList(),
                 progress);
         Reviews reviews = new Reviews(storage.files(), request.selections());
-        VideoSamples samples = new VideoSamples(storage, progress);
-        Function<IndexedVideo, Optional<Split.LabelledFile>> files = video -> video.annotated()
-                ? Optional.empty()
-                : Optional.of(new Split.LabelledFile(reviews.sharesSide(video), () -> samples.ends(video)));
-        Split split = new Split(request.config().valShare(), request.config().seed(), warnings::add);
-        List<DatasetVideo> all = DatasetVideos.of(index, split, samples::of, files, expired::contains);
+        VideoSegments segments = new VideoSegments(copies, request.config());
+        VideoSamples samples = new VideoSamples(storage, reviews, segments, progress);
+        Split split = new Split(
+                request.config().valShare(), request.config().seed(), warnings::add, () -> progress.finished(0));
+        List<DatasetVideo> all = DatasetVideos.of(index, split, samples::of, expired::contains);
+        List<String> tests = index.values().stream()
+                .flatMap(List::stream)
+                .filter(video -> Split.TEST.equals(video.split()))
+                .map(IndexedVideo::videoId)
+                .toList();
+        String testSplit = "a test split is neither trained nor validated on, so these are left out with their copies: "
+                + FolderListing.some(tests, NAMED);
+        if (!tests.isEmpty()) {
+            warnings.add(testSplit);
+        }
         List<DatasetVideo> videos =
                 all.stream().filter(video -> !expired.contains(video.video())).toList();
         List<String> expiredNames = all.stream()
@@ -94,14 +104,18 @@ record TrainingDataset(Storage storage) {
                 .toList();
         warnings.addAll(expired.warnings(expiredNames));
         if (videos.isEmpty()) {
+            String cause = all.isEmpty() && dropped.equals(Dropped.NONE)
+                    ? "the labels have no segment with an object, so there is nothing to learn from"
+                    : "no segment passed the filters; left out: "
+                            + dropped.objects().text();
             throw FlowCutException.badInput(
                     request.selections().stream().map(SegmentSelection::labels).collect(Collectors.joining(", ")),
-                    all.isEmpty() && dropped.equals(Dropped.NONE)
-                            ? "the labels have no segment with an object, so there is nothing to learn from"
-                            : "no segment passed the filters; left out: "
-                                    + dropped.objects().text());
+                    tests.isEmpty()
+                            ? cause
+                            : testSplit
+                                    + "; nothing else is left, so rename the test split if it is meant for training");
         }
-        VideoSegments segments = new VideoSegments(copies, request.config());
+
         Side train = new Side("train", videos, request);
         Side val = new Side("val", videos, request);
         if (val.videos.isEmpty()
@@ -241,6 +255,9 @@ record TrainingDataset(Storage storage) {
                 line.put("length", known.frames());
                 line.put("width", known.width());
                 line.put("height", known.height());
+                if (!video.isWhole()) {
+                    line.put("range", video.range());
+                }
                 Optional.ofNullable(known.ignored()).ifPresent(pixels -> line.put("ignored", pixels));
                 if (video.sources().stream().allMatch(source -> source.video().annotated())) {
                     line.put("annotated", true);

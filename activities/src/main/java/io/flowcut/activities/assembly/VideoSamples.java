@@ -1,19 +1,23 @@
 package io.flowcut.activities.assembly;
 
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
+import io.flowcut.activities.assembly.DatasetVideos.Source;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.HostFault;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.FrameSample;
+import io.flowcut.activities.output.Split;
+import io.flowcut.activities.output.Thumbnails;
 import io.flowcut.activities.output.VideoEnds;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the frames by which the split finds copies, and files that continue each other. An assembly needs only labels, so it goes on where the bucket of the videos stays out of reach. */
+/** Reads the frames by which the split finds copies, excerpts, and files that continue each other. An assembly needs only labels, so it goes on where the bucket of the videos stays out of reach. */
 final class VideoSamples {
 
     private static final Logger LOG = LoggerFactory.getLogger(VideoSamples.class);
@@ -24,20 +28,45 @@ final class VideoSamples {
     private final Storage storage;
     private final StepProgress progress;
     private final StepProgress compared;
+    private final Reviews reviews;
+    private final VideoSegments segments;
     private boolean unreachable;
 
-    VideoSamples(Storage storage, StepProgress progress) {
+    VideoSamples(Storage storage, Reviews reviews, VideoSegments segments, StepProgress progress) {
+        this.reviews = reviews;
+        this.segments = segments;
         this.storage = storage;
         this.progress = progress;
         compared = progress.tally("videos compared");
     }
 
-    Optional<FrameSample> of(IndexedVideo video) {
-        return read(() -> FrameSample.of(storage, video.uri(), video.digest(), progress));
-    }
+    Split.Reader of(Source source) {
+        IndexedVideo video = source.video();
+        return new Split.Reader() {
+            @Override
+            public Optional<FrameSample> sample() {
+                return read(() -> FrameSample.of(storage, video.uri(), video.digest(), progress));
+            }
 
-    Optional<VideoEnds> ends(IndexedVideo video) {
-        return read(() -> VideoEnds.of(storage, video.uri(), video.digest(), progress));
+            @Override
+            public Optional<VideoEnds> ends() {
+                return video.annotated()
+                        ? Optional.empty()
+                        : read(() -> VideoEnds.of(storage, video.uri(), video.digest(), progress));
+            }
+
+            @Override
+            public Optional<Thumbnails> thumbnails() {
+                return read(
+                        () -> Thumbnails.of(storage, video.uri(), video.digest(), reviews.labelled(video), progress));
+            }
+
+            @Override
+            public IntStream framesWithObjects() {
+                progress.finished(0);
+                return segments.frames(source);
+            }
+        };
     }
 
     private <T> Optional<T> read(Supplier<Optional<T>> frames) {

@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -61,7 +62,7 @@ record VideoSegments(Path folder, AssemblyConfig config) {
                 .thenComparing(Choice::source, ORDER.reversed());
     }
 
-    /** Passes on the segments of a video, the files named by the video's name, and returns what it left out. */
+    /** Passes on the segments of a video, the files named by the video's folder, and returns what it left out. */
     Dropped forEach(DatasetVideo video, Visitor visitor) throws IOException {
         Map<Integer, Choice> choices = video.sources().size() == 1 ? Map.of() : choose(video);
         Predicate<Segment> limit = limit(video, choices);
@@ -71,11 +72,22 @@ record VideoSegments(Path folder, AssemblyConfig config) {
             offered.add(segment.segment());
             if (limit.test(segment.segment())) {
                 taken.add(segment.segment());
-                visitor.visit(named(segment, video.name()));
+                visitor.visit(named(segment, video.folder()));
             }
         });
         LeftOut objects = new LeftOut(0, 0, 0, 0, 0, offered.objects() - taken.objects());
         return duplicates.plus(new Dropped(0, 0, 0, 0, 0, 0, offered.segments() - taken.segments(), 0, objects));
+    }
+
+    /** The frames that the segments of a source have, ascending. */
+    IntStream frames(Source source) {
+        BitSet frames = new BitSet();
+        try {
+            read(source, segment -> segment.segment().frames().forEach(frames::set));
+        } catch (IOException e) {
+            throw FlowCutException.storage(folder.resolve(source.segments()), "cannot be read: " + e.getMessage(), e);
+        }
+        return frames.stream();
     }
 
     /** That of each source of a video whose labels were sorted. */
@@ -122,13 +134,18 @@ record VideoSegments(Path folder, AssemblyConfig config) {
             FrameCounts lost = new FrameCounts();
             read(source, segment -> {
                 List<Integer> frames = segment.segment().frames();
-                if (frames.stream().allMatch(own)) {
+                if (frames.stream().allMatch(own.and(video::has))) {
                     frames.forEach(passed::set);
                     visitor.visit(segment);
                     return;
                 }
-                segments.increment();
+                if (!frames.stream().filter(video::has).allMatch(own)) {
+                    segments.increment();
+                }
                 for (int side = 0; side < frames.size(); side++) {
+                    if (!video.has(frames.get(side))) {
+                        continue;
+                    }
                     if (!own.test(frames.get(side))) {
                         lost.add(alone(segment, side).segment());
                     } else if (!passed.get(frames.get(side))) {

@@ -22,6 +22,11 @@ public final class FrameRanges {
                 .toList();
     }
 
+    /** The smallest range that has both. */
+    public static FrameRange around(FrameRange one, FrameRange other) {
+        return new FrameRange(Math.min(one.first(), other.first()), Math.max(one.end(), other.end()));
+    }
+
     /** The frames of both. They are ascending, and no two touch. */
     public static List<FrameRange> with(List<FrameRange> ranges, List<FrameRange> added) {
         return combined(ranges, added, /* included= */ true);

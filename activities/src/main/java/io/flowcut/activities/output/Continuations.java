@@ -22,12 +22,9 @@ final class Continuations {
     private static final Pattern CHAPTER = Pattern.compile(
             "(?i)(.*/)(?:(G[HXS])\\d\\d(\\d{4})|(?:GOPR|GP\\d\\d)(\\d{4})|(DJI_\\d{4})_\\d{3})\\.(?:mp4|mov|360)");
 
-    /** A video, and one that overlaps it or goes on where it ends. */
-    record Link(Video earlier, Video later) {}
-
     private Continuations() {}
 
-    /** In the order of the files. */
+    /** The links from videos to those that overlap them or go on where they end, in the order of the files. */
     static List<Link> among(List<Video> videos) {
         List<Video> byPath = videos.stream()
                 .sorted(Comparator.comparing(Video::uri, new NaturalOrder()).thenComparing(Video::content))
@@ -38,7 +35,7 @@ final class Continuations {
             Matcher chapter = CHAPTER.matcher(video.uri());
             Video before = chapter.matches() ? lastChapters.put(chapter.replaceFirst("$1$2$3$4$5"), video) : null;
             if (before != null) {
-                links.add(new Link(before, video));
+                links.add(Link.at(before, video, before.frames()));
             }
         }
         linkNeighbours(byPath, links);
@@ -57,10 +54,10 @@ final class Continuations {
         record Read(Video video, VideoEnds ends) {}
         Queue<Read> recent = EvictingQueue.create(NEIGHBOURS);
         for (Video video : videos.size() < 2 ? List.<Video>of() : videos) {
-            video.file().orElseThrow().ends().get().ifPresent(ends -> {
-                recent.stream()
-                        .filter(before -> before.ends.leadsInto(ends))
-                        .forEach(before -> links.add(new Link(before.video, video)));
+            video.reader().ends().ifPresent(ends -> {
+                recent.forEach(before -> before.ends
+                        .overlapWith(ends)
+                        .ifPresent(frames -> links.add(Link.at(before.video, video, before.video.frames() - frames))));
                 recent.add(new Read(video, ends));
             });
         }

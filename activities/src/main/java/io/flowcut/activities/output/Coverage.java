@@ -6,6 +6,7 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
@@ -27,6 +28,11 @@ public record Coverage(LabelledFrames frames, @Nullable Rle ignored) {
         return new Coverage(
                 video.labelled(),
                 isWhole(video) ? null : View.of(video, store).leftOut().orElse(null));
+    }
+
+    /** The range of the frames that were labelled. */
+    public FrameRange span() {
+        return new FrameRange(frames.first(), frames.end());
     }
 
     /** What {@link #of} reads from the store. */

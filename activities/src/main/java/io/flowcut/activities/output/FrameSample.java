@@ -60,8 +60,12 @@ public record FrameSample(byte[] levels) {
     }
 
     static <T> Optional<T> remembered(Storage storage, StepKey key, Class<T> type, Supplier<T> read) {
+        return ifReadable(() -> StoredJson.computeIfAbsent(storage.artifacts(), key.hex(), type, read));
+    }
+
+    static <T> Optional<T> ifReadable(Supplier<T> read) {
         try {
-            return Optional.of(StoredJson.computeIfAbsent(storage.artifacts(), key.hex(), type, read));
+            return Optional.of(read.get());
         } catch (FlowCutException e) {
             if (e.type().retryable()) {
                 throw e;

@@ -5,15 +5,14 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.graph.Traverser;
-import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.Markdown;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,22 +23,25 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rule by which assembly and exports divide videos between training and validation. The copies and parts of a recording form a group, which stays on one side.
- * A group is kept for validation if its hash lies below the share, so its side does not depend on the other groups. The exception is a collection
- * that would have objects on one side only: the group that is nearest to the threshold then crosses it.
+ * The rule by which assembly and exports divide videos between training and validation. The copies, parts and excerpts of a recording form a group, which
+ * stays in one split. A group is kept for validation if its hash is below the share, so its split does not depend on the other groups. The exception is
+ * a collection that would have objects in only one split: the group that is nearest to the threshold then crosses it, and a single group is
+ * split by time ({@link TimeSplit}).
  */
 public final class Split {
 
     public static final String TRAIN = "train";
     public static final String VAL = "val";
+    public static final String TEST = "test";
 
     private static final Logger LOG = LoggerFactory.getLogger(Split.class);
 
@@ -53,8 +55,6 @@ public final class Split {
     /** Two numbers that differ by more are rather a date and a time. */
     private static final int LONGEST_EXCERPT_SECONDS = 300;
 
-    private static final int NAMED = 5;
-
     /** So many hexadecimal digits fit into a double. */
     private static final int HASH_DIGITS = 13;
 
@@ -62,114 +62,166 @@ public final class Split {
      * @param content the same for all ranges and regions of one video, such as its digest
      * @param uri the same for all its channels
      * @param hasObjects whether it gives its side any object; a video that is left out gives none
-     * @param side the one that an annotated dataset has it on
-     * @param sample asked for only if another video has as many frames; empty where the frames cannot be read
-     * @param file present for a video that FlowCut has labelled
+     * @param side the split that an annotated dataset has it in
      */
     public record Video(
-            String content,
-            String uri,
-            int frames,
-            boolean hasObjects,
-            Optional<String> side,
-            Supplier<Optional<FrameSample>> sample,
-            Optional<LabelledFile> file) {
-        /** One that is not compared with the files before and after it. */
-        public Video(
-                String content,
-                String uri,
-                int frames,
-                boolean hasObjects,
-                Optional<String> side,
-                Supplier<Optional<FrameSample>> sample) {
-            this(content, uri, frames, hasObjects, side, sample, Optional.empty());
-        }
+            String content, String uri, int frames, boolean hasObjects, Optional<String> side, Reader reader) {}
+
+    /** Reads more of a video, where the split needs that. What it gives is empty where the frames cannot be read. */
+    public interface Reader {
+        Optional<FrameSample> sample();
+
+        /** Only of a video that FlowCut has labelled. */
+        Optional<VideoEnds> ends();
+
+        /** From the first to the last frame that was labelled of this content. */
+        Optional<Thumbnails> thumbnails();
+
+        IntStream framesWithObjects();
     }
 
-    /**
-     * @param sharesSide false where the video must keep the side that an earlier release gave it
-     * @param ends empty where the frames cannot be read
-     */
-    public record LabelledFile(boolean sharesSide, Supplier<Optional<VideoEnds>> ends) {}
-
-    private record Sampled(String content, FrameSample sample, double mean) {}
+    private record Sampled(Video video, FrameSample sample, double mean) {}
 
     /** @param position in [0, 1), evenly distributed */
-    private record Group(List<Video> videos, double position) {}
+    private record Group(List<Video> videos, double position) {
+        boolean hasObjects() {
+            return videos.stream().anyMatch(Video::hasObjects);
+        }
+    }
 
     private final double share;
     private final int seed;
     private final Consumer<String> warn;
+    private final Runnable alive;
 
-    /** @param share of the groups that are kept for validation */
-    public Split(double share, int seed, Consumer<String> warn) {
+    /**
+     * @param share of the groups that are kept for validation, or of the frames of a single one
+     * @param alive is called often, and may throw to end the work
+     */
+    public Split(double share, int seed, Consumer<String> warn, Runnable alive) {
         this.warn = warn;
+        this.alive = alive;
         this.share = share;
         this.seed = seed;
     }
 
-    /** The contents of the videos for validation. A dataset's own validation side is kept, unless nothing else is there to train on. */
-    public Set<String> validation(List<Video> videos) {
-        if (share == 0) {
-            return Set.of();
+    /**
+     * The placement of each content. A dataset's own validation split is kept, unless nothing else is there to train on. Its test split is left out, together
+     * with the copies and excerpts of it.
+     */
+    public Map<String, Placement> place(List<Video> videos) {
+        Map<String, Placement> placements = new HashMap<>();
+        videos.forEach(video -> placements.put(video.content(), Placement.TRAINING));
+        if (share == 0 && !hasSide(videos, TEST)) {
+            return placements;
         }
+        List<Video> distinct = oneOfEachContent(videos);
+        List<Link> copies = copies(distinct);
+        List<Link> parts = parts(distinct);
+        List<Group> groups = joined(groups(videos, copies), parts).stream()
+                .map(group -> withoutTests(group, placements))
+                .toList();
+        List<Video> rest =
+                groups.stream().flatMap(group -> group.videos().stream()).toList();
+        if (share == 0) {
+            return placements;
+        }
+        List<Video> validation = validation(groups, rest);
+        validation.forEach(video -> placements.put(video.content(), Placement.VALIDATION));
+        if (validation.isEmpty()) {
+            List<Link> links = Stream.concat(copies.stream(), parts.stream()).toList();
+            groups.stream()
+                    .filter(Group::hasObjects)
+                    .findFirst()
+                    .ifPresent(only -> placements.putAll(byTime(only.videos(), links)));
+        }
+        return placements;
+    }
+
+    /** The excerpts come first, since their frames are matched exactly. */
+    private List<Link> parts(List<Video> videos) {
+        List<Video> moving = videos.stream()
+                .filter(video -> video.frames() > 1)
+                .sorted(Comparator.comparing(Video::content))
+                .toList();
+        return moving.stream().allMatch(video -> video.side().isPresent())
+                ? List.of()
+                : Stream.concat(Excerpts.among(moving, alive).stream(), Continuations.among(moving).stream())
+                        .toList();
+    }
+
+    private static Group withoutTests(Group group, Map<String, Placement> placements) {
+        if (!hasSide(group.videos(), TEST)) {
+            return group;
+        }
+        Set<String> tests = group.videos().stream()
+                .filter(video -> video.side().orElse(TEST).equals(TEST))
+                .map(Video::content)
+                .collect(Collectors.toSet());
+        tests.forEach(content -> placements.put(content, Placement.LEFT_OUT));
+        return new Group(
+                group.videos().stream()
+                        .filter(video -> !tests.contains(video.content()))
+                        .toList(),
+                group.position());
+    }
+
+    /** The videos that are kept whole for validation; none where that would leave nothing to train on. */
+    private List<Video> validation(List<Group> groups, List<Video> videos) {
         boolean given = hasSide(videos, VAL)
                 && videos.stream().anyMatch(video -> !video.side().equals(Optional.of(VAL)));
         List<Video> validation = new ArrayList<>();
         List<Group> withObjects = new ArrayList<>();
         List<Group> empty = new ArrayList<>();
-        List<Continuations.Link> links = Continuations.among(oneOfEachContent(videos).stream()
-                .filter(video -> video.frames() > 1 && video.file().isPresent())
-                .toList());
-        for (Group group : joined(groups(videos), links)) {
+        for (Group group : groups) {
             if (given && hasSide(group.videos(), VAL)) {
                 group.videos().stream()
                         .filter(video -> video.side().orElse(VAL).equals(VAL))
                         .forEach(validation::add);
             } else if (!given || !hasSide(group.videos(), TRAIN)) {
-                (group.videos().stream().anyMatch(Video::hasObjects) ? withObjects : empty).add(group);
+                (group.hasObjects() ? withObjects : empty).add(group);
             }
         }
-        withObjects.stream().limit(keptOf(withObjects)).forEach(group -> validation.addAll(group.videos()));
+        if (given || withObjects.size() > 1) {
+            withObjects.stream().limit(keptOf(withObjects)).forEach(group -> validation.addAll(group.videos()));
+        }
         if (!validation.isEmpty()) {
             empty.stream().filter(this::isBelowShare).forEach(group -> validation.addAll(group.videos()));
         }
-        Set<String> contents = validation.stream().map(Video::content).collect(Collectors.toSet());
-        warnOfDivided(links, contents);
-        return contents;
+        return validation;
     }
 
-    private void warnOfDivided(List<Continuations.Link> links, Set<String> validation) {
-        List<String> divided = links.stream()
-                .filter(link -> validation.contains(link.earlier().content())
-                        != validation.contains(link.later().content()))
-                .map(link -> Location.of(link.earlier().uri()).name() + " with "
-                        + Location.of(link.later().uri()).name())
-                .toList();
-        if (!divided.isEmpty()) {
-            warn.accept(
-                    "files that overlap or continue each other lie on both sides of the split, since the videos of an earlier release keep their sides: "
-                            + FolderListing.some(divided, NAMED)
-                            + "; to divide them anew, label them into a new output");
+    private Map<String, Placement> byTime(List<Video> recording, List<Link> links) {
+        Map<String, Placement> placements = TimeSplit.of(recording, links, share);
+        if (!placements.isEmpty()) {
+            long leftOut = recording.stream()
+                    .filter(Video::hasObjects)
+                    .mapToLong(video -> {
+                        Placement placement = Objects.requireNonNull(placements.get(video.content()));
+                        return video.reader()
+                                .framesWithObjects()
+                                .filter(frame -> placement.of(frame).isEmpty())
+                                .count();
+                    })
+                    .sum();
+            warn.accept(oneRecording(oneOfEachContent(recording).size())
+                    + ": its end is kept for validation, after a gap of " + Markdown.count(leftOut, "frame")
+                    + " with objects; a model will score higher there than on other recordings");
         }
+        return placements;
     }
 
-    /**
-     * Joins the groups whose files continue each other, in the order of their positions. The earlier files give the position, unless the later ones
-     * must keep their side. Two groups that both must keep theirs stay apart.
-     */
-    private static List<Group> joined(List<Group> groups, List<Continuations.Link> links) {
+    /** Joins the groups that are linked, in the order of their positions. The leader of a link gives the position. */
+    private static List<Group> joined(List<Group> groups, List<Link> links) {
         Map<String, Chain> chains = new LinkedHashMap<>();
         for (Group group : groups) {
             Chain chain = new Chain(group);
             group.videos().forEach(video -> chains.put(video.content(), chain));
         }
-        for (Continuations.Link link : links) {
-            Chain earlier = Objects.requireNonNull(chains.get(link.earlier().content()));
-            Chain later = Objects.requireNonNull(chains.get(link.later().content()));
-            if (!earlier.equals(later) && !(earlier.keepsItsSide && later.keepsItsSide)) {
-                Chain leading = later.keepsItsSide ? later : earlier;
-                Chain following = later.keepsItsSide ? earlier : later;
+        for (Link link : links) {
+            Chain leading = Objects.requireNonNull(chains.get(link.leader().content()));
+            Chain following = Objects.requireNonNull(chains.get(link.follower().content()));
+            if (!leading.equals(following)) {
                 leading.videos.addAll(following.videos);
                 following.videos.forEach(video -> chains.put(video.content(), leading));
             }
@@ -181,18 +233,14 @@ public final class Split {
                 .toList();
     }
 
-    /** A group that grows by the files which continue it. */
+    /** A group that grows by the videos that are linked to it. */
     private static final class Chain {
         private final List<Video> videos;
         private final double position;
-        private final boolean keepsItsSide;
 
         Chain(Group group) {
             videos = new ArrayList<>(group.videos());
             position = group.position();
-            keepsItsSide = videos.stream()
-                    .anyMatch(video ->
-                            video.file().filter(LabelledFile::sharesSide).isEmpty());
         }
     }
 
@@ -225,8 +273,11 @@ public final class Split {
 
     /** Why nothing was kept of so many videos with objects, although a share was asked for. */
     public static String whyNone(long videos) {
-        return (videos <= 1 ? "only one video" : "all videos are copies or parts of one recording")
-                + ": nothing is kept for validation";
+        return oneRecording(videos) + ", which is too short to be split by time: nothing is kept for validation";
+    }
+
+    private static String oneRecording(long videos) {
+        return videos <= 1 ? "only one video" : "all videos are copies or parts of one recording";
     }
 
     private static boolean hasSide(List<Video> videos, String side) {
@@ -234,7 +285,7 @@ public final class Split {
     }
 
     /** In the order of their positions. */
-    private List<Group> groups(List<Video> videos) {
+    private List<Group> groups(List<Video> videos, List<Link> copies) {
         ListMultimap<String, Video> byContent = Multimaps.index(videos, Video::content);
         SetMultimap<String, String> links = HashMultimap.create();
         BiConsumer<String, String> link = (one, other) -> {
@@ -244,7 +295,8 @@ public final class Split {
         videos.stream()
                 .filter(video -> video.frames() > 1)
                 .forEach(video -> link.accept(video.content(), recording(video.uri())));
-        linkCopies(oneOfEachContent(videos), link);
+        copies.forEach(
+                copy -> link.accept(copy.leader().content(), copy.follower().content()));
         List<Group> groups = new ArrayList<>();
         NavigableSet<String> waiting = new TreeSet<>(byContent.keySet());
         while (!waiting.isEmpty()) {
@@ -279,7 +331,8 @@ public final class Split {
         return Long.parseLong(hash.substring(0, HASH_DIGITS), 16) / Math.pow(16, HASH_DIGITS);
     }
 
-    private static void linkCopies(List<Video> videos, BiConsumer<String, String> link) {
+    private static List<Link> copies(List<Video> videos) {
+        List<Link> links = new ArrayList<>();
         int unread = 0;
         for (Collection<Video> ofOneLength :
                 Multimaps.index(videos, Video::frames).asMap().values()) {
@@ -291,21 +344,23 @@ public final class Split {
             }
             List<Sampled> sampled = new ArrayList<>();
             for (Video video : ofOneLength) {
-                Optional<FrameSample> sample = video.sample().get();
-                sample.ifPresent(frames -> sampled.add(new Sampled(video.content(), frames, frames.mean())));
+                Optional<FrameSample> sample = video.reader().sample();
+                sample.ifPresent(frames -> sampled.add(new Sampled(video, frames, frames.mean())));
                 unread += sample.isEmpty() && video.hasObjects() ? 1 : 0;
             }
-            linkSimilar(sampled, link);
+            linkSimilar(sampled, links);
         }
         if (unread > 0) {
             LOG.warn(
                     "{} cannot be read, so copies of them may lie on both sides of the split",
                     Markdown.count(unread, "video"));
         }
+        return links;
     }
 
-    private static void linkSimilar(List<Sampled> videos, BiConsumer<String, String> link) {
-        videos.sort(Comparator.comparingDouble(Sampled::mean).thenComparing(Sampled::content));
+    private static void linkSimilar(List<Sampled> videos, List<Link> links) {
+        videos.sort(Comparator.comparingDouble(Sampled::mean)
+                .thenComparing(one -> one.video().content()));
         for (int i = 0; i < videos.size(); i++) {
             Sampled one = videos.get(i);
             int tolerance = one.sample().tolerance();
@@ -313,7 +368,7 @@ public final class Split {
                     .takeWhile(other -> other.mean() - one.mean() <= Math.min(tolerance, FrameSample.MEAN_ERROR))
                     .filter(other -> one.sample().isWithin(tolerance, other.sample()))
                     .findFirst()
-                    .ifPresent(other -> link.accept(one.content(), other.content()));
+                    .ifPresent(other -> links.add(Link.at(one.video(), other.video(), 0)));
         }
     }
 }

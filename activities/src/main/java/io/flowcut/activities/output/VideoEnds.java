@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
@@ -63,14 +64,16 @@ public record VideoEnds(List<byte[]> head, List<byte[]> tail) {
         });
     }
 
-    /** Whether another video begins with the last frames of this one, or right after them. */
-    boolean leadsInto(VideoEnds next) {
-        if (Math.min(tail.size(), next.head.size()) <= STEP) {
-            return false;
+    /** With how many of the last frames of this video another one begins: 0 where it begins right after them, and empty where it does not continue it. */
+    OptionalInt overlapWith(VideoEnds next) {
+        int most = Math.min(tail.size(), next.head.size());
+        if (most <= STEP) {
+            return OptionalInt.empty();
         }
-        return isContinuedBy(next.head)
-                || IntStream.rangeClosed(2, Math.min(tail.size(), next.head.size()))
-                        .anyMatch(frames -> areSame(tail.subList(tail.size() - frames, tail.size()), next.head));
+        OptionalInt repeated = IntStream.iterate(most, frames -> frames >= 2, frames -> frames - 1)
+                .filter(frames -> areSame(tail.subList(tail.size() - frames, tail.size()), next.head))
+                .findFirst();
+        return repeated.isEmpty() && isContinuedBy(next.head) ? OptionalInt.of(0) : repeated;
     }
 
     /** Whether some frames show motion, and differ far less from the first frames of another video than from each other. */

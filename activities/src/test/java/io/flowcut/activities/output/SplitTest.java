@@ -2,18 +2,24 @@ package io.flowcut.activities.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -24,8 +30,31 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SplitTest {
     private final List<String> warnings = new ArrayList<>();
 
+    /** Every frame of the video has an object. */
+    private record Reader(
+            int frames, Optional<FrameSample> sample, Optional<VideoEnds> ends, Optional<Thumbnails> thumbnails)
+            implements Split.Reader {
+        static Reader unreadable(int frames) {
+            return new Reader(frames, Optional.empty(), Optional.empty(), Optional.empty());
+        }
+
+        @Override
+        public IntStream framesWithObjects() {
+            return IntStream.range(0, frames);
+        }
+    }
+
     private static Split.Video video(String content, String file, boolean hasObjects) {
-        return new Split.Video(content, "file:///" + file, 20, hasObjects, Optional.empty(), Optional::empty);
+        return new Split.Video(content, "file:///" + file, 10, hasObjects, Optional.empty(), Reader.unreadable(10));
+    }
+
+    private Map<String, Placement> place(double share, int seed, List<Split.Video> videos) {
+        return new Split(share, seed, warnings::add, () -> {}).place(videos);
+    }
+
+    private Set<String> validation(double share, int seed, List<Split.Video> videos) {
+        return Maps.filterValues(place(share, seed, videos), Placement.VALIDATION::equals)
+                .keySet();
     }
 
     /** A fixed camera, before which a square moves along a row. */
@@ -36,13 +65,19 @@ class SplitTest {
             Rle.ofBox(new Box(2 * frame, row, 3, 3), 64, 64).paint(levels, (byte) 0);
             return RgbImage.ofGrey(new Plane(64, 64, levels));
         });
-        return new Split.Video(content, "file:///" + content, 20, true, Optional.empty(), () -> Optional.of(sample));
+        return new Split.Video(
+                content,
+                "file:///" + content,
+                20,
+                true,
+                Optional.empty(),
+                new Reader(20, Optional.of(sample), Optional.empty(), Optional.empty()));
     }
 
     /** The sides for validation that many seeds give. */
     private Set<Set<String>> sides(Split.Video... videos) {
         return IntStream.range(0, 30)
-                .mapToObj(seed -> new Split(0.2, seed, warnings::add).validation(List.of(videos)))
+                .mapToObj(seed -> validation(0.2, seed, List.of(videos)))
                 .collect(Collectors.toSet());
     }
 
@@ -75,7 +110,7 @@ class SplitTest {
     void videosAreDrawnByTheHashOfSeedAndDigestAsInEveryRelease() {
         List<Split.Video> videos = numbered(400);
 
-        assertThat(new Split(0.25, 7, warnings::add).validation(videos))
+        assertThat(validation(0.25, 7, videos))
                 .hasSizeBetween(80, 120)
                 .containsExactlyInAnyOrderElementsOf(videos.stream()
                         .map(Split.Video::content)
@@ -92,11 +127,11 @@ class SplitTest {
     @Test
     void aVideoKeepsItsSideWhileOthersArriveAndExpire() {
         List<Split.Video> videos = numbered(300);
-        Split split = new Split(0.2, 0, warnings::add);
-        Set<String> all = split.validation(videos);
+
+        Set<String> all = validation(0.2, 0, videos);
         for (int first = 0; first < 250; first += 10) {
             List<Split.Video> month = videos.subList(first, first + 50);
-            assertThat(split.validation(month))
+            assertThat(validation(0.2, 0, month))
                     .containsExactlyInAnyOrderElementsOf(month.stream()
                             .map(Split.Video::content)
                             .filter(all::contains)
@@ -109,7 +144,7 @@ class SplitTest {
         for (int seed = 0; seed < 20; seed++) {
             Set<String> trained = new HashSet<>();
             for (int count = 3; count < 30; count++) {
-                Set<String> validation = new Split(0.1, seed, warnings::add).validation(numbered(count));
+                Set<String> validation = validation(0.1, seed, numbered(count));
                 assertThat(validation).isNotEmpty().noneMatch(trained::contains);
                 numbered(count).stream()
                         .map(Split.Video::content)
@@ -126,15 +161,15 @@ class SplitTest {
         List<Split.Video> after = new ArrayList<>(before);
         after.addAll(List.of(video("a", "day_part10.mp4", true), filmed("b", 8, 2)));
         for (int seed = 0; seed < 30; seed++) {
-            Set<String> earlier = new Split(0.3, seed, warnings::add).validation(before);
-            Set<String> later = new Split(0.3, seed, warnings::add).validation(after);
+            Set<String> earlier = validation(0.3, seed, before);
+            Set<String> later = validation(0.3, seed, after);
             assertThat(later.contains("z")).isEqualTo(earlier.contains("z"));
             assertThat(later.contains("y") && !earlier.contains("y")).isFalse();
         }
     }
 
     /** The frames from {@code first} to before {@code end} of a recording by a fixed camera, before which a square circles until frame 100. */
-    private static Split.Video cut(String name, int first, int end, boolean sharesSide) {
+    private static Split.Video cut(String name, int first, int end) {
         VideoEnds ends = VideoEnds.of(end - first, 10, frame -> {
             int time = first + frame;
             byte[] levels = new byte[64 * 64];
@@ -158,21 +193,20 @@ class SplitTest {
                 end - first,
                 true,
                 Optional.empty(),
-                Optional::empty,
-                Optional.of(new Split.LabelledFile(sharesSide, () -> Optional.of(ends))));
+                new Reader(end - first, Optional.empty(), Optional.of(ends), Optional.empty()));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 11})
     void filesThatContinueOrOverlapEachOtherStayTogether(int repeated) {
-        assertThat(sides(cut("1F", 0, 30, true), cut("1R", 75, 99, true), cut("2F", 30 - repeated, 55, true)))
+        assertThat(sides(cut("1F", 0, 30), cut("1R", 75, 99), cut("2F", 30 - repeated, 55)))
                 .containsOnly(Set.of("1F", "2F"), Set.of("1R"));
         assertThat(warnings).isEmpty();
     }
 
     @Test
     void clipsThatEndAndBeginWithTheEmptySceneAreNotOneRecording() {
-        assertThat(sides(cut("1", 80, 120, true), cut("2", 110, 150, true))).containsOnly(Set.of("1"), Set.of("2"));
+        assertThat(sides(cut("1", 80, 120), cut("2", 110, 150))).containsOnly(Set.of("1"), Set.of("2"));
     }
 
     @ParameterizedTest
@@ -182,40 +216,112 @@ class SplitTest {
         "DJI_0042_001.MP4, DJI_0042_002.MP4, DJI_0043_001.MP4"
     })
     void theChaptersOfAnActionCameraStayTogether(String first, String second, String other) {
-        assertThat(sides(cut(first, 100, 120, true), cut(second, 120, 140, true), cut(other, 140, 160, true)))
+        assertThat(sides(cut(first, 100, 120), cut(second, 120, 140), cut(other, 140, 160)))
                 .containsOnly(Set.of(first, second), Set.of(other));
     }
 
     @Test
-    void videosOfAnEarlierReleaseKeepTheirSidesAndNewOnesJoinThem() {
-        List<Split.Video> before = new ArrayList<>(numbered(40));
-        List<Split.Video> after = new ArrayList<>(before);
-        before.addAll(List.of(video("2", "2", true), video("3", "3", true)));
-        after.addAll(List.of(
-                cut("1", 0, 25, true), cut("2", 20, 45, false), cut("3", 40, 65, false), cut("4", 60, 85, true)));
-        Set<Boolean> divided = new HashSet<>();
-
-        for (int seed = 0; seed < 12; seed++) {
-            warnings.clear();
-            Set<String> expected = new HashSet<>(new Split(0.5, seed, warnings::add).validation(before));
-            Map.of("2", "1", "3", "4").forEach((earlier, added) -> {
-                if (expected.contains(earlier)) {
-                    expected.add(added);
-                }
-            });
-
-            assertThat(new Split(0.5, seed, warnings::add).validation(after)).isEqualTo(expected);
-            boolean apart = expected.contains("2") != expected.contains("3");
-            assertThat(warnings).hasSize(apart ? 1 : 0).allMatch(line -> line.contains("2 with 3"));
-            divided.add(apart);
-        }
-        assertThat(divided).hasSize(2);
+    void aSingleVideoIsSplitByTimeWithAGap() {
+        assertThat(place(0.2, 0, List.of(cut("a", 0, 100)))).containsEntry("a", new Placement(70, 80));
+        assertThat(warnings).singleElement().asString().contains("only one video", "a gap of 10 frames");
+        assertThat(place(0.2, 0, List.of(cut("a", 0, 19)))).containsEntry("a", Placement.TRAINING);
+        assertThat(place(0, 0, List.of(cut("a", 0, 100)))).containsEntry("a", Placement.TRAINING);
     }
 
     @Test
-    void aSingleVideoValidatesWhereHalfOrMoreAreAskedFor() {
-        assertThat(new Split(0.5, 0, warnings::add).validation(List.of(video("a", "a", true))))
-                .containsExactly("a");
+    void theOverlappingFilesOfOneRecordingAreSplitOnOneTimeline() {
+        assertThat(place(0.2, 0, List.of(cut("1", 0, 45), cut("2", 35, 85), cut("3", 65, 100))))
+                .containsEntry("1", new Placement(70, 80))
+                .containsEntry("2", new Placement(70 - 35, 80 - 35))
+                .containsEntry("3", new Placement(70 - 65, 80 - 65));
+    }
+
+    /** What one fixed camera sees: a square on a path of its own for each seed. It is computed, since real images would make large collections slow. */
+    private static RgbImage scene(int seed, double time, SplittableRandom noise) {
+        SplittableRandom path = new SplittableRandom(seed);
+        double x = 16 + 12 * Math.sin(time / path.nextDouble(6, 14) + path.nextDouble(7));
+        double y = 16 + 12 * Math.sin(time / path.nextDouble(6, 14) + path.nextDouble(7));
+        byte[] levels = new byte[32 * 32];
+        for (int cell = 0; cell < levels.length; cell++) {
+            double cover = cover(cell % 32 - x) * cover(Math.floorDiv(cell, 32) - y);
+            levels[cell] = (byte) (int) (150 + cell * 7 % 30 - 110 * cover + noise.nextInt(-2, 3));
+        }
+        return RgbImage.ofGrey(new Plane(32, 32, levels));
+    }
+
+    private static double cover(double distance) {
+        return Math.max(0, Math.min(1, 2 - Math.abs(distance)));
+    }
+
+    private static Split.Video film(
+            String name, int frames, double rate, BiFunction<Integer, SplittableRandom, RgbImage> scene) {
+        SplittableRandom noise = new SplittableRandom(name.hashCode());
+        List<RgbImage> images = IntStream.range(0, frames)
+                .mapToObj(frame -> scene.apply(frame, noise))
+                .toList();
+        Thumbnails thumbnails = Thumbnails.of(
+                new FrameRange(0, frames), new Thumbnails.Format(new FrameSize(640, 360), rate), images::get);
+        return new Split.Video(
+                name,
+                "file:///" + name,
+                frames,
+                true,
+                Optional.empty(),
+                new Reader(frames, Optional.empty(), Optional.empty(), Optional.of(thumbnails)));
+    }
+
+    /** Every so many frames of a recording at 30 frames a second. */
+    private static Split.Video excerpt(String name, int seed, int first, int frames, int step) {
+        return film(name, frames, 30.0 / step, (frame, noise) -> scene(seed, first + step * frame, noise));
+    }
+
+    @Test
+    void excerptsThatArriveLaterJoinTheirRecordingsAndMoveNoOtherClipOfTheCamera() {
+        List<Split.Video> videos = new ArrayList<>();
+        IntStream.range(0, 40).forEach(seed -> videos.add(excerpt("v" + seed, seed, 0, 60, 1)));
+        assertThat(Excerpts.among(videos, () -> {})).isEmpty();
+        Map<String, Placement> expected = new HashMap<>(place(0.5, 0, videos));
+        for (int seed = 0; seed < 12; seed++) {
+            videos.add(excerpt("excerpt" + seed, seed, seed, 12, 1 + seed % 3));
+            expected.put("excerpt" + seed, expected.get("v" + seed));
+        }
+
+        assertThat(place(0.5, 0, videos)).isEqualTo(expected);
+    }
+
+    @Test
+    void aRecordingAndItsExcerptsAreSplitAtTheSameMomentAndAnEditedVideoIsLeftOut() {
+        Split.Video edited =
+                film("edited", 80, 30, (frame, noise) -> scene(1, frame < 40 ? 160 + frame : frame, noise));
+        Map<String, Placement> placements =
+                place(0.2, 0, List.of(excerpt("whole", 1, 0, 200, 1), excerpt("half", 1, 100, 45, 2), edited));
+
+        assertThat(placements)
+                .containsEntry("whole", new Placement(140, 160))
+                .containsEntry("half", new Placement(20, 30))
+                .containsEntry("edited", Placement.LEFT_OUT);
+    }
+
+    @Test
+    void aTitleThatVideosShareDoesNotMakeThemOneRecording() {
+        List<Split.Video> videos = IntStream.of(1, 2)
+                .mapToObj(seed ->
+                        film("v" + seed, 250, 30, (frame, noise) -> scene(frame < 50 ? 0 : seed, frame, noise)))
+                .toList();
+
+        assertThat(Excerpts.among(videos, () -> {})).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0, 0.5})
+    void aTestVideoAndItsExcerptAreInNeitherSplit(double share) {
+        Split.Video whole = excerpt("test", 1, 0, 60, 1);
+        Split.Video test = new Split.Video("test", whole.uri(), 60, true, Optional.of(Split.TEST), whole.reader());
+
+        assertThat(place(share, 0, List.of(test, excerpt("excerpt", 1, 10, 30, 1), video("a", "a", true))))
+                .containsEntry("test", Placement.LEFT_OUT)
+                .containsEntry("excerpt", Placement.LEFT_OUT)
+                .containsEntry("a", Placement.TRAINING);
     }
 
     @Test

@@ -26,7 +26,7 @@ final class DatasetCommand extends BaseCommand {
                 "",
                 "Takes every labelled frame with those of its objects that pass the filters on quality and size."
                         + " Frames at most 4 apart are paired into segments, and the others are taken alone. A video that"
-                        + " several outputs hold counts once. Each video goes either to training or to validation.",
+                        + " several outputs hold counts once. Each video goes either to training or to validation, and a single one is split by time.",
                 "",
                 "Corrected tracks and the masks of annotated datasets are not filtered, and count more in training."
                         + " Classes of the same name are merged.",

@@ -230,6 +230,7 @@ final class ExportCommand extends BaseCommand {
                 return reader.applyAsLong(new DatasetImages(dataset, folder, storage));
             }
         });
+        opened.leaveOutDoubtfulBackground(format, target, this::note);
         if (run.isPresent() && format.hasImages(target)) {
             export.images().with(images -> leaveOut(images.missing(), dataset));
         }

@@ -6,12 +6,21 @@ import io.flowcut.activities.corrections.ReleasedScores;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.export.ExportFormat;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.StoredSummary;
+import io.flowcut.activities.video.input.FolderListing;
+import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The labels that an export reads, whether the command or the review's page asks for it.
@@ -19,6 +28,40 @@ import java.util.Optional;
  * @param run empty for a dataset that FlowCut has not labelled
  */
 public record ExportSource(DatasetPart dataset, Optional<StoredSummary> run, Optional<ReleasedScores> releasedScores) {
+    private static final int NAMED = 3;
+
+    /**
+     * Leaves out the frames that a trainer must not learn as background: those in which nothing was found by a method that can miss whole objects. A COCO
+     * file also serves as a list of predictions, so it keeps the empty frames of a trained model.
+     *
+     * @throws FlowCutException of type BadInput when no frame is left
+     */
+    public void leaveOutDoubtfulBackground(ExportFormat format, Location target, Consumer<String> note) {
+        boolean folder = format.isTrainingFolder(target);
+        if (run.isEmpty() || !(folder || format == ExportFormat.coco)) {
+            return;
+        }
+        Set<String> doubted = run.get().videos().stream()
+                .filter(video -> {
+                    Provenance method = run.get().labelledBy(video);
+                    return !method.knowsBackground() && (folder || method.has(Provenance.Source.VIDEO_ALONE));
+                })
+                .map(StoredSummary.SourceVideo::videoId)
+                .collect(Collectors.toSet());
+        Map<String, Integer> lost = dataset.dropEmptyFrames(doubted::contains);
+        if (lost.isEmpty()) {
+            return;
+        }
+        String frames = Markdown.count(
+                        lost.values().stream().mapToLong(Integer::longValue).sum(), "frame")
+                + " in which nothing was found, of " + FolderListing.some(List.copyOf(lost.keySet()), NAMED)
+                + "; they may show objects, so they count as background only if you mark them as complete in a review";
+        if (dataset.videos().isEmpty()) {
+            throw FlowCutException.badInput(target, "nothing to write: there are only " + frames);
+        }
+        note.accept("left out: " + frames);
+    }
+
     /** The folder that some labels lie in. */
     public static Location folder(Location source) {
         return source.path()

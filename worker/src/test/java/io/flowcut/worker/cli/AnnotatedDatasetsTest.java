@@ -260,6 +260,46 @@ class AnnotatedDatasetsTest extends CommandTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "train: train/images\nval: valid/images\ntest: test/images",
+                "train: train/images\nval: test/images\ntest: test/images",
+                "folders",
+                "test.txt",
+                "COCO"
+            })
+    void aTestSplitIsNeitherTrainedNorValidatedOn(String statement) throws IOException {
+        for (String name : List.of("train/a", "train/b", "valid/c", "test/d")) {
+            String folder = statement.equals("test.txt") ? "set/" : "set/" + name.split("/")[0] + "/";
+            String image = name.split("/")[1];
+            if (statement.equals("COCO")) {
+                image("set/images/" + image + ".jpg");
+                text("set/instances_" + name.replace('/', '_') + ".json", """
+        {"images": [{"id": 1, "file_name": "images/%s.jpg", "width": 64, "height": 48}], "categories": [{"id": 1, "name": "dog"}],
+         "annotations": [{"image_id": 1, "category_id": 1, "segmentation": [[0, 0, 60, 0, 30, 40]]}]}""".formatted(image));
+            } else {
+                image(folder + "images/" + image + ".jpg");
+                text(folder + "labels/" + image + ".txt", "0" + TRIANGLE);
+            }
+        }
+        if (statement.equals("test.txt")) {
+            text("set/ImageSets/Main/test.txt", "d\n");
+        } else if (statement.contains(":")) {
+            text("set/data.yaml", statement + "\nnames: [dog]\n");
+        }
+
+        for (String share : List.of("0.1", "0")) {
+            succeed("dataset", "assemble", path("set"), "--out", path(share), "--set=assembly.valShare=" + share);
+            assertThat(folder.resolve(share + "/videos.jsonl"))
+                    .content()
+                    .contains("a.jpg", "b.jpg")
+                    .doesNotContain("d.jpg");
+        }
+        assertThat(json("0.1/val.json").get("videos")).hasSize(1);
+        assertThat(out.toString()).contains("a test split is neither trained nor validated on");
+    }
+
     @Test
     void aCocoFileWithoutAnyObjectIsNoListOfBackground() throws IOException {
         writeCoco();

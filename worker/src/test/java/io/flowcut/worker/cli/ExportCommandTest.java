@@ -44,7 +44,8 @@ class ExportCommandTest extends CommandTest {
         assertThat(err.toString()).contains("notes.txt", "--replace");
         String[] one = {"export", path("labels"), "--video", "seed5-00001", "--format", "yolo", "--out", path("one")};
         assertThat(run(one)).as(err.toString()).isZero();
-        assertThat(folder.resolve("one/data.yaml")).content().contains("val: images/train\n");
+        assertThat(folder.resolve("one/data.yaml")).content().contains("val: images/val\n");
+        assertThat(err.toString()).contains("too short to be split by time", "images/val has no frames");
         Files.move(folder.resolve("labels/frames"), folder.resolve("elsewhere"));
         assertThat(export("labelstudio", "tasks")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("labels/frames/seed5-00000: no such file or folder");

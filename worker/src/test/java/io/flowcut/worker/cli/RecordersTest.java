@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
@@ -71,13 +70,6 @@ class RecordersTest extends CommandTest {
         list.forEach(group ->
                 group.get("names").forEach(name -> all.add(group.get("reason").asText() + " " + name.asText())));
         return all;
-    }
-
-    /** Replaces run.json by that of a release which divided files without regard to their neighbours. */
-    private void asReleased() throws IOException {
-        JsonNode run = json("out/run.json");
-        run.findValues("footage").forEach(footage -> ((ObjectNode) footage).remove("sharesSide"));
-        Files.writeString(folder.resolve("out/run.json"), run.toString());
     }
 
     private void writeEvent() throws IOException {
@@ -232,7 +224,7 @@ class RecordersTest extends CommandTest {
     }
 
     @Test
-    void theFilesOfALoopRecorderShareASideUnlessAnEarlierReleaseHasLabelledThem() throws Exception {
+    void theFilesOfALoopRecorderAreSplitByTimeAsOneRecording() throws Exception {
         for (int part = 0; part < 3; part++) {
             int first = 10 * part;
             TestVideo.h264("mp4", WIDTH, HEIGHT)
@@ -242,13 +234,7 @@ class RecordersTest extends CommandTest {
         }
         label("in");
         succeed("dataset", "assemble", path("out"), "--out", path("new"));
-        assertThat(json("new/val.json").get("videos")).isEmpty();
-        assertThat(out.toString()).contains("parts of one recording");
-
-        asReleased();
-        label("in");
-        succeed("dataset", "assemble", path("out"), "--out", path("released"));
-        assertThat(json("released/val.json").get("videos")).isNotEmpty();
-        assertThat(out.toString()).contains("files that overlap or continue each other lie on both sides");
+        assertThat(json("new/val.json").findValuesAsText("source_video")).containsOnly("002F-val");
+        assertThat(out.toString()).contains("parts of one recording: its end is kept for validation");
     }
 }

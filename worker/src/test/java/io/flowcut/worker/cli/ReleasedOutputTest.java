@@ -115,7 +115,7 @@ class ReleasedOutputTest extends CommandTest {
         "d3953f2, 0",
         "913ce73d, 0.1",
         "31aa8f7f, 0.1",
-        "efefd03e, 0.1",
+        "efefd03e, 0",
         "a24d72ef, 0.1",
         "ae235be9, 0.1",
         "594c7f29, 0.1"
@@ -390,7 +390,9 @@ class ReleasedOutputTest extends CommandTest {
         unpackRelease("efefd03e");
         List<String> approved = checked(json("labels/annotations.json"));
         succeed("export", path("labels"), "--format", "yolo", "--out", path("yolo"));
-        assertThat(files("yolo/images")).hasSize(24);
+        assertThat(files("yolo/images"))
+                .as("all but the gap before the validation frames")
+                .hasSize(24 - 2);
         succeed("review", path("labels"), "--out", path("review"));
 
         succeed("export", path("labels"), "--format", "cvat", "--out", path("tracks.zip"));

@@ -450,11 +450,13 @@ class CombinedFeaturesTest {
                 Path davis = to.resolve("davis/" + name + ".png");
                 Path png = path("out/masks/" + name + ".png");
                 int at = frame;
-                assertThat(List.of(lines, yolo, coco, davis, png)).allMatch(file -> Files.exists(file) == part.has(at));
+                List<Mask> masks = only(labels, mask -> mask.video().equals(part.id()) && mask.frame() == at);
+                boolean taught = part.has(frame) && !masks.isEmpty();
+                assertThat(List.of(davis, png)).allMatch(file -> Files.exists(file) == part.has(at));
+                assertThat(List.of(lines, yolo, coco)).allMatch(file -> Files.exists(file) == taught);
                 if (!part.has(frame)) {
                     continue;
                 }
-                List<Mask> masks = only(labels, mask -> mask.video().equals(part.id()) && mask.frame() == at);
                 labelled.addAll(masks);
                 assertThat(labelMap(png).objects())
                         .as(name)
@@ -462,15 +464,17 @@ class CombinedFeaturesTest {
                 assertThat(labelMap(davis).objects().values())
                         .containsExactlyInAnyOrderElementsOf(
                                 masks.stream().map(Mask::pixels).toList());
-                assertThat(Files.readAllLines(lines).stream()
-                                .map(line -> yoloNames.get(Integer.parseInt(line.split(" ")[0]))))
-                        .containsExactlyInAnyOrderElementsOf(
-                                masks.stream().map(Mask::name).toList());
                 Rle unseen = part.ignored().without(union(masks));
                 byte[] ids = labelMap(davis).labels();
                 unseen.forEachPixel(pixel -> assertThat(ids[pixel]).isEqualTo((byte) LabelMap.VOID));
-                assertIsGrey(yolo, unseen);
-                assertIsGrey(coco, unseen);
+                if (taught) {
+                    assertThat(Files.readAllLines(lines).stream()
+                                    .map(line -> yoloNames.get(Integer.parseInt(line.split(" ")[0]))))
+                            .containsExactlyInAnyOrderElementsOf(
+                                    masks.stream().map(Mask::name).toList());
+                    assertIsGrey(yolo, unseen);
+                    assertIsGrey(coco, unseen);
+                }
             }
         }
         assertThat(coco(to.resolve("coco/annotations/instances_train.json")))

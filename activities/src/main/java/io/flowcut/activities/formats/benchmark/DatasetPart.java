@@ -16,15 +16,19 @@ import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.FrameRange;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** A dataset with what its run.json says was labelled. It can be narrowed to one video, to one class, and to the complete frames. */
+/** A dataset with what its run.json says was labelled. It can be narrowed to one video, to one class, and to some frames. */
 public final class DatasetPart implements LabelledDataset {
 
     private final LabelledDataset all;
@@ -32,6 +36,9 @@ public final class DatasetPart implements LabelledDataset {
 
     /** The chosen videos, with their indices in the whole dataset. */
     private final List<LabelledVideo> originals;
+
+    /** The frames that remain of some videos, by their names. */
+    private final Map<String, BitSet> kept = new HashMap<>();
 
     private boolean classes = true;
     private boolean onlyComplete;
@@ -70,6 +77,49 @@ public final class DatasetPart implements LabelledDataset {
     public void keepCompleteFrames() {
         onlyComplete = true;
         originals.removeIf(video -> completeOfOriginal(video).isEmpty());
+    }
+
+    /**
+     * Leaves out the frames without objects of some videos, unless a person marked them as complete, and then the videos that have no frame left.
+     *
+     * @return the number of frames that each video has lost, by its name
+     */
+    public Map<String, Integer> dropEmptyFrames(Predicate<String> names) {
+        Map<String, Integer> lost = new LinkedHashMap<>();
+        for (LabelledVideo video :
+                videos().stream().filter(one -> names.test(one.name())).toList()) {
+            int[] labelled = labelledFrames(video);
+            BitSet frames = new BitSet();
+            framesWithObjects(video).forEach(frames::set);
+            IntStream.of(labelled)
+                    .filter(frame -> FrameRanges.contain(complete(video), frame))
+                    .forEach(frames::set);
+            if (frames.cardinality() < labelled.length) {
+                lost.put(video.name(), labelled.length - frames.cardinality());
+                kept.put(video.name(), frames);
+            }
+        }
+        dropVideosWithoutFrames();
+        return lost;
+    }
+
+    private void dropVideosWithoutFrames() {
+        originals.removeIf(video ->
+                kept.containsKey(video.name()) && kept.get(video.name()).isEmpty());
+    }
+
+    /** Some frames of a dataset, and the videos that have any of them. */
+    public static DatasetPart ofFrames(LabelledDataset all, BiPredicate<LabelledVideo, Integer> wanted) {
+        DatasetPart part = new DatasetPart(all, Map.of());
+        for (LabelledVideo video : all.videos()) {
+            BitSet frames = new BitSet();
+            IntStream.of(all.labelledFrames(video))
+                    .filter(frame -> wanted.test(video, frame))
+                    .forEach(frames::set);
+            part.kept.put(video.name(), frames);
+        }
+        part.dropVideosWithoutFrames();
+        return part;
     }
 
     /** Takes the scores of the masks from elsewhere, in tracks that are {@link #checkedAsWhole}. */
@@ -112,6 +162,11 @@ public final class DatasetPart implements LabelledDataset {
     @Override
     public boolean validates(LabelledVideo video) {
         return all.validates(originals.get(video.index()));
+    }
+
+    @Override
+    public Optional<Recording> recording(LabelledVideo video) {
+        return all.recording(originals.get(video.index()));
     }
 
     @Override
@@ -160,7 +215,9 @@ public final class DatasetPart implements LabelledDataset {
         IntStream labelled = sources.containsKey(video.name())
                 ? coverage(video).frames().frames()
                 : IntStream.of(all.labelledFrames(originals.get(video.index())));
-        return labelled.filter(frame -> !onlyComplete || FrameRanges.contain(complete(video), frame))
+        BitSet remaining = kept.get(video.name());
+        return labelled.filter(frame -> remaining == null || remaining.get(frame))
+                .filter(frame -> !onlyComplete || FrameRanges.contain(complete(video), frame))
                 .toArray();
     }
 

@@ -11,6 +11,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Videos with masks of their objects, whatever they are stored as. Masks are read a video at a time. Whatever is
@@ -114,6 +116,17 @@ public interface LabelledDataset {
         return coverage(video).frames().frames().toArray();
     }
 
+    /** The labelled frames in which some object has a mask, ascending. */
+    default IntStream framesWithObjects(LabelledVideo video) {
+        BitSet frames = new BitSet();
+        tracks(
+                video,
+                track -> track.masks().stream()
+                        .filter(mask -> mask.mask().area() > 0)
+                        .forEach(mask -> frames.set(mask.frame())));
+        return IntStream.of(labelledFrames(video)).filter(frames::get);
+    }
+
     /** The frames in which a person says that no object is missing. */
     default List<FrameRange> complete(LabelledVideo video) {
         return List.of();
@@ -132,6 +145,14 @@ public interface LabelledDataset {
     /** Whether an assembled dataset keeps a video for validation. */
     default boolean validates(LabelledVideo video) {
         return false;
+    }
+
+    /** The file or folder that a video's frames come from, with its digest. */
+    record Recording(String uri, String digest) {}
+
+    /** Empty unless the dataset itself knows the place of a video. */
+    default Optional<Recording> recording(LabelledVideo video) {
+        return Optional.empty();
     }
 
     /** Opens a video, where the dataset itself knows its place. */

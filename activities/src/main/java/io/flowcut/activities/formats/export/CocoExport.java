@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,7 @@ final class CocoExport {
         return export.toImageFolder((images, folder) -> {
             LabelledDataset all = export.dataset();
             Function<LabelledVideo, String> sideOf = video -> all.validates(video) ? Split.VAL : Split.TRAIN;
-            images.write(folder, video -> "images/" + sideOf.apply(video) + "/");
+            images.write(folder, (video, frame) -> Optional.of("images/" + sideOf.apply(video) + "/"));
             export.noteDoubtfulMasks();
             long objects = 0;
             for (String side : all.videos().stream().map(sideOf).distinct().toList()) {

@@ -12,6 +12,8 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.Recording;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.ImageDecoder;
 import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.ImageReading;
@@ -25,6 +27,7 @@ import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
+import io.flowcut.activities.output.Thumbnails;
 import io.flowcut.activities.output.VideoEnds;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.FolderFrames;
@@ -37,6 +40,7 @@ import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Footage;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoOrigin;
@@ -54,8 +58,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.DoubleSupplier;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -272,15 +276,33 @@ public final class DatasetImages {
                 frames::close);
     }
 
-    Optional<FrameSample> sample(LabelledVideo video) {
+    /** Empty for images beside a dataset's labels. */
+    Optional<Recording> recording(LabelledVideo video) {
         return source(video)
+                .map(source -> new Recording(source.uri(), source.digest()))
+                .or(() -> dataset.recording(video));
+    }
+
+    Optional<FrameSample> sample(LabelledVideo video) {
+        return recording(video)
                 .map(source -> FrameSample.of(storage, source.uri(), source.digest(), StepProgress.UNSHOWN))
                 .orElseGet(() -> dataset.image(video, 0)
                         .map(any -> FrameSample.of(video.frames(), frame -> decoded(file(video, frame)))));
     }
 
-    Optional<VideoEnds> ends(SourceVideo source) {
-        return VideoEnds.of(storage, source.uri(), source.digest(), StepProgress.UNSHOWN);
+    Optional<VideoEnds> ends(LabelledVideo video) {
+        return recording(video)
+                .flatMap(source -> VideoEnds.of(storage, source.uri(), source.digest(), StepProgress.UNSHOWN));
+    }
+
+    Optional<Thumbnails> thumbnails(LabelledVideo video, FrameRange range) {
+        Thumbnails.Format format =
+                new Thumbnails.Format(new FrameSize(video.width(), video.height()), VideoIndex.USUAL_RATE);
+        return recording(video)
+                .map(source -> Thumbnails.of(storage, source.uri(), source.digest(), range, StepProgress.UNSHOWN))
+                .orElseGet(() -> dataset.image(video, 0)
+                        .map(any -> Thumbnails.of(
+                                new FrameRange(0, video.frames()), format, frame -> decoded(file(video, frame)))));
     }
 
     private BufferedImage image(LabelledVideo video, int frame) {
@@ -327,19 +349,23 @@ public final class DatasetImages {
 
     /** Writes the labelled frames under their names, as JPEG or PNG. */
     void write(OutputFolder output, String folder) {
-        write(output, video -> folder);
+        write(output, (video, frame) -> Optional.of(folder));
     }
 
-    /** Writes the images with a folder for each video. */
-    void write(OutputFolder output, Function<LabelledVideo, String> folder) {
+    /** Writes each frame into the folder that is given for it, and leaves out those without one. */
+    void write(OutputFolder output, BiFunction<LabelledVideo, Integer, Optional<String>> folders) {
         for (LabelledVideo video : dataset.videos()) {
             List<String> names = dataset.frameNames(video);
             SeenObjects seen = new SeenObjects(dataset, video);
             try (Frames frames = open(video)) {
                 for (int frame : dataset.labelledFrames(video)) {
+                    Optional<String> folder = folders.apply(video, frame);
+                    if (folder.isEmpty()) {
+                        continue;
+                    }
                     BufferedImage image = seen.painted(frames.read(frame), frame);
                     boolean png = names.get(frame).toLowerCase(Locale.ROOT).endsWith(".png");
-                    output.write(folder.apply(video) + names.get(frame), png ? ImageEncoder.png(image) : jpeg(image));
+                    output.write(folder.get() + names.get(frame), png ? ImageEncoder.png(image) : jpeg(image));
                 }
             }
         }

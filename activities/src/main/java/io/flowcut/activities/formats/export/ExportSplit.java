@@ -1,54 +1,134 @@
 package io.flowcut.activities.formats.export;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
+import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.Recording;
+import io.flowcut.activities.objects.FrameRanges;
+import io.flowcut.activities.output.FrameSample;
+import io.flowcut.activities.output.Placement;
 import io.flowcut.activities.output.Split;
-import io.flowcut.activities.output.StoredSummary.SourceVideo;
+import io.flowcut.activities.output.Thumbnails;
+import io.flowcut.activities.output.VideoEnds;
 import io.flowcut.workflows.config.AssemblyConfig;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
-/** Which videos of an export are for validation: those of an assembled dataset's own split, or else those that {@link Split} chooses. */
+/** Which frames of an export are in which split. */
 final class ExportSplit {
-
     private static final double VAL_SHARE = 0.2;
 
-    private ExportSplit() {}
+    /** By the index of a video. */
+    private final List<Placement> placements;
 
-    /** @param hasObjects whether the format keeps any object of a video */
-    static Predicate<LabelledVideo> validation(
-            Export export, DatasetImages images, Predicate<LabelledVideo> hasObjects) {
+    private ExportSplit(List<Placement> placements) {
+        this.placements = placements;
+    }
+
+    /** As {@link Placement#of}. */
+    Optional<String> of(LabelledVideo video, int frame) {
+        return placements.get(video.index()).of(frame);
+    }
+
+    /** Whether an export has any of the validation videos of an assembled dataset. */
+    static boolean isGiven(Export export) {
+        return export.dataset().videos().stream().anyMatch(export.dataset()::validates);
+    }
+
+    /** The split of an assembled dataset. */
+    static ExportSplit given(Export export) {
         LabelledDataset dataset = export.dataset();
-        if (dataset.isAssembled()) {
-            if (dataset.videos().stream().noneMatch(dataset::validates)) {
-                export.note(
-                        "nothing is kept for validation, since the dataset has all these videos on its training side");
-            }
-            return dataset::validates;
+        if (!isGiven(export)) {
+            export.note("nothing is kept for validation, since the dataset has all these videos in its training split");
         }
+        return new ExportSplit(dataset.videos().stream()
+                .map(video -> dataset.validates(video) ? Placement.VALIDATION : Placement.TRAINING)
+                .toList());
+    }
+
+    /**
+     * The split that {@link Split} chooses.
+     *
+     * @param framesWithObjects the frames of a video in which the format keeps an object
+     */
+    static ExportSplit chosen(
+            Export export, DatasetImages images, Function<LabelledVideo, IntStream> framesWithObjects) {
+        LabelledDataset dataset = export.dataset();
+        List<Recording> recordings = dataset.videos().stream()
+                .map(video -> images.recording(video).orElseGet(() -> folderOf(dataset, video)))
+                .toList();
+        ListMultimap<String, LabelledVideo> byContent = Multimaps.index(
+                dataset.videos(), video -> recordings.get(video.index()).digest());
         List<Split.Video> videos = new ArrayList<>();
         for (LabelledVideo video : dataset.videos()) {
-            // Segments of one video are videos of their own in a training dataset, but their frames share a folder.
-            String first = dataset.frameNames(video).get(0);
-            String folder = first.contains("/") ? first.substring(0, first.lastIndexOf('/')) : "/" + video.name();
-            Optional<SourceVideo> source = images.source(video);
+            Recording recording = recordings.get(video.index());
             videos.add(new Split.Video(
-                    source.map(SourceVideo::digest).orElse(folder),
-                    source.map(SourceVideo::uri).orElse(folder),
+                    recording.digest(),
+                    recording.uri(),
                     video.frames(),
-                    hasObjects.test(video),
+                    framesWithObjects.apply(video).findAny().isPresent(),
                     Optional.empty(),
-                    () -> images.sample(video),
-                    source.map(one -> new Split.LabelledFile(one.sharesSide(), () -> images.ends(one)))));
+                    new VideoReader(dataset, images, video, byContent.get(recording.digest()), framesWithObjects)));
         }
-        Set<String> chosen = new Split(VAL_SHARE, AssemblyConfig.DEFAULT.seed(), export::note).validation(videos);
-        if (chosen.isEmpty()) {
+        Map<String, Placement> placements =
+                new Split(VAL_SHARE, AssemblyConfig.DEFAULT.seed(), export::note, SignOfLife::give).place(videos);
+        if (placements.values().stream().allMatch(Placement.TRAINING::equals)) {
             export.note(Split.whyNone(
                     videos.stream().filter(Split.Video::hasObjects).count()));
         }
-        return video -> chosen.contains(videos.get(video.index()).content());
+        return new ExportSplit(videos.stream()
+                .map(video -> Objects.requireNonNull(placements.get(video.content())))
+                .toList());
+    }
+
+    /** Segments of one video are videos of their own in a training dataset, but their frames share a folder. */
+    private static Recording folderOf(LabelledDataset dataset, LabelledVideo video) {
+        String first = dataset.frameNames(video).get(0);
+        String folder = first.contains("/") ? first.substring(0, first.lastIndexOf('/')) : "/" + video.name();
+        return new Recording(folder, folder);
+    }
+
+    /** @param ofSameContent the video itself, and its other ranges, regions or segments */
+    private record VideoReader(
+            LabelledDataset dataset,
+            DatasetImages images,
+            LabelledVideo video,
+            List<LabelledVideo> ofSameContent,
+            Function<LabelledVideo, IntStream> frames)
+            implements Split.Reader {
+        @Override
+        public Optional<FrameSample> sample() {
+            return images.sample(video);
+        }
+
+        @Override
+        public Optional<VideoEnds> ends() {
+            return images.ends(video);
+        }
+
+        @Override
+        public Optional<Thumbnails> thumbnails() {
+            return images.thumbnails(
+                    video,
+                    ofSameContent.stream()
+                            .map(one -> dataset.coverage(one).span())
+                            .reduce(FrameRanges::around)
+                            .orElseThrow());
+        }
+
+        /** Segments count their frames from their own beginnings, so they cannot be split by time. */
+        @Override
+        public IntStream framesWithObjects() {
+            return ofSameContent.size() > 1 && images.recording(video).isEmpty()
+                    ? IntStream.empty()
+                    : frames.apply(video);
+        }
     }
 }

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -66,10 +65,13 @@ final class YoloExport {
         List<Integer> classes =
                 dataset.categories().stream().map(VisFile.Category::id).toList();
 
-        Predicate<LabelledVideo> validation = ExportSplit.validation(export, images, this::hasObjects);
+        // Ultralytics cannot train without validation images, so a dataset that has none is split here.
+        ExportSplit split = ExportSplit.isGiven(export)
+                ? ExportSplit.given(export)
+                : ExportSplit.chosen(export, images, this::framesWithObjects);
         long objects = 0;
         for (LabelledVideo video : dataset.videos()) {
-            objects += writeVideo(video, classes, validation.test(video) ? Split.VAL : Split.TRAIN);
+            objects += writeVideo(video, classes, split);
         }
         if (leftOut > 0) {
             String frames = Markdown.count(leftOut, "frame")
@@ -79,14 +81,12 @@ final class YoloExport {
             }
             export.note("left out: " + frames);
         }
-        // Ultralytics needs frames for both sides.
-        String val = sides.contains(Split.VAL) ? Split.VAL : Split.TRAIN;
-        String train = sides.contains(Split.TRAIN) ? Split.TRAIN : val;
-        if (train.equals(val)) {
-            export.note(
-                    "data.yaml validates on the frames that it trains on, since only one side of the split has any");
+        if (sides.size() < 2) {
+            String empty = sides.contains(Split.VAL) ? Split.TRAIN : Split.VAL;
+            export.note("images/" + empty
+                    + " has no frames; Ultralytics needs some there, so add them or export more videos");
         }
-        StringBuilder yaml = new StringBuilder("train: images/" + train + "\nval: images/" + val + "\nnames:\n");
+        StringBuilder yaml = new StringBuilder("train: images/train\nval: images/val\nnames:\n");
         for (int i = 0; i < classes.size(); i++) {
             String name = dataset.categories().get(i).name();
             yaml.append("  " + i + ": '" + name.replace("'", "''") + "'\n");
@@ -95,19 +95,23 @@ final class YoloExport {
         return objects;
     }
 
-    private boolean hasObjects(LabelledVideo video) {
+    private IntStream framesWithObjects(LabelledVideo video) {
         SeenObjects seen = new SeenObjects(dataset, video);
         return IntStream.of(dataset.labelledFrames(video))
-                .anyMatch(frame -> !seen.in(frame).isEmpty() && !seen.hasCrowd(frame));
+                .filter(frame -> !seen.in(frame).isEmpty() && !seen.hasCrowd(frame));
     }
 
-    private long writeVideo(LabelledVideo video, List<Integer> classes, String side) {
+    private long writeVideo(LabelledVideo video, List<Integer> classes, ExportSplit split) {
         SeenObjects seen = new SeenObjects(dataset, video);
         String prefix = video.name().replace('/', '_') + "_";
         List<String> files = dataset.frameNames(video);
         Set<Long> tracks = new HashSet<>();
         try (DatasetImages.Frames frames = images.open(video)) {
             for (int frame : dataset.labelledFrames(video)) {
+                String side = split.of(video, frame).orElse(null);
+                if (side == null) {
+                    continue;
+                }
                 if (seen.hasCrowd(frame)) {
                     leftOut++;
                     continue;

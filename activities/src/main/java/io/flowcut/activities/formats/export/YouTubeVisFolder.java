@@ -8,15 +8,16 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.Split;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.LongStream;
 
 /** A dataset in the layout of YouTube-VIS 2021: {@code SIDE/instances.json} and {@code SIDE/JPEGImages}. Each clip is a video of its own, with labelled frames only. */
 final class YouTubeVisFolder {
@@ -26,15 +27,16 @@ final class YouTubeVisFolder {
     static long write(Export export) {
         LabelledDataset all = export.dataset();
         return export.toImageFolder((images, folder) -> {
-            long[] objects = all.videos().stream()
-                    .mapToLong(video -> new SeenObjects(all, video).count())
-                    .toArray();
-            Predicate<LabelledVideo> validation =
-                    ExportSplit.validation(export, images, video -> objects[video.index()] > 0);
-            Function<LabelledVideo, String> sideOf = video -> validation.test(video) ? "valid" : "train";
-            images.write(folder, video -> sideOf.apply(video) + "/JPEGImages/");
+            ExportSplit split = all.isAssembled()
+                    ? ExportSplit.given(export)
+                    : ExportSplit.chosen(export, images, all::framesWithObjects);
+            BiFunction<LabelledVideo, Integer, Optional<String>> sideOf =
+                    (video, frame) -> split.of(video, frame).map(side -> side.equals(Split.VAL) ? "valid" : side);
+            Function<String, LabelledDataset> parts = side -> DatasetPart.ofFrames(
+                    all, (video, frame) -> sideOf.apply(video, frame).equals(Optional.of(side)));
+            images.write(folder, sideOf.andThen(side -> side.map(name -> name + "/JPEGImages/")));
             export.noteDoubtfulMasks();
-            Set<Integer> trained = trainedClasses(DatasetPart.of(all, validation.negate()));
+            Set<Integer> trained = trainedClasses(parts.apply(Split.TRAIN));
             List<VisFile.Category> classes = all.categories().stream()
                     .sorted(Comparator.comparing(one -> !trained.contains(one.id())))
                     .toList();
@@ -49,15 +51,16 @@ final class YouTubeVisFolder {
             }
             // MMDetection's converter needs all three, even without videos.
             for (String side : List.of("train", "valid", "test")) {
-                LabelledDataset part =
-                        DatasetPart.of(all, video -> sideOf.apply(video).equals(side));
+                LabelledDataset part = parts.apply(side);
                 export.toJson(
                         folder,
                         side + "/instances.json",
                         (whole, json) -> writeClips(
                                 part, side.equals("train") ? classes.subList(0, trained.size()) : classes, json));
             }
-            return LongStream.of(objects).sum();
+            return all.videos().stream()
+                    .mapToLong(video -> new SeenObjects(all, video).count())
+                    .sum();
         });
     }
 

@@ -212,6 +212,7 @@ public final class AssembledDataset implements AutoCloseable {
      *
      * @param uri where its frames lie now: a folder, a video file or an image, on a disk or in S3
      * @param split {@code train} or {@code val}
+     * @param range the frames that are in this split; all unless the video was divided by time
      * @param ignored the pixels that were not looked at, and are no background; null where there are none
      * @param annotated whether all its labels come from an annotated dataset
      * @param negatives masks of tracks that people deleted, by frame
@@ -227,6 +228,7 @@ public final class AssembledDataset implements AutoCloseable {
             @JsonProperty(value = "length", required = true) int frames,
             @JsonProperty(required = true) int width,
             @JsonProperty(required = true) int height,
+            FrameRange range,
             @Nullable Rle ignored,
             boolean annotated,
             List<FrameRange> complete,
@@ -236,6 +238,11 @@ public final class AssembledDataset implements AutoCloseable {
             // JSON has them only where there are some.
             complete = complete == null ? List.of() : complete;
             negatives = negatives == null ? List.of() : negatives;
+            range = range == null ? new FrameRange(0, Math.max(1, frames)) : range;
+        }
+
+        public boolean has(int frame) {
+            return range.first() <= frame && frame < range.end();
         }
         /** Whether a person says that no object is missing in some frames. */
         public boolean isComplete(List<Integer> indices) {
@@ -244,7 +251,7 @@ public final class AssembledDataset implements AutoCloseable {
 
         private DatasetVideo at(String place) {
             return new DatasetVideo(
-                    name, place, split, digest, frames, width, height, ignored, annotated, complete, negatives);
+                    name, place, split, digest, frames, width, height, range, ignored, annotated, complete, negatives);
         }
     }
 }

@@ -217,6 +217,11 @@ public final class AssembledLabels implements LabelledDataset {
     }
 
     @Override
+    public Optional<Recording> recording(LabelledVideo video) {
+        return Optional.of(new Recording(source(video).uri(), source(video).digest()));
+    }
+
+    @Override
     public Optional<FrameSource> open(LabelledVideo video) {
         return Optional.of(sources.frames(source(video)));
     }

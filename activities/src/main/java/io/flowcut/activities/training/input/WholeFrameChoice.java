@@ -96,7 +96,8 @@ record WholeFrameChoice(
         for (int i = 0; i < most && !moving.isEmpty(); i++) {
             double at = (i + 0.5) * moving.size() / most;
             DatasetVideo video = moving.get((int) at);
-            spread.add(empty(video, (int) (at % 1 * video.frames())));
+            spread.add(empty(
+                    video, video.range().first() + (int) (at % 1 * video.range().size())));
         }
         spread.removeIf(
                 one -> dataset.evidence(one.video()).holdsBack(one.frames().get(0)));

@@ -143,6 +143,7 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
                     .toList();
             IntPredicate wanted =
                     frame -> ranges.stream().anyMatch(range -> range.first() <= frame && frame < range.end())
+                            && video.has(frame)
                             && isTaught(frame, evidence);
             Runnable alive = () -> progress.finished(0);
             VideoLabels labels = new VideoLabels(video, present, confident, wanted, writer::write, alive);
