@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.output.OverwriteGuard;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.jobs.inputs.Places;
 import io.flowcut.worker.jobs.ownership.JobOutput;
@@ -16,6 +17,8 @@ import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.config.AssemblyConfig;
 import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,12 +27,14 @@ import java.util.stream.Collectors;
 public record AssemblyOpener(AssembleRequest asked) {
     private static final String DESCRIPTION = "dataset.json";
 
+    private static final String VIDEOS = "videos.jsonl";
+
     private static final List<String> FILES = List.of(
             DESCRIPTION,
             "train.json",
             "val.json",
             "test.json",
-            "videos.jsonl",
+            VIDEOS,
             "statistics.json",
             "README.md",
             VideoEvidence.FILE,
@@ -56,12 +61,40 @@ public record AssemblyOpener(AssembleRequest asked) {
         Set<Location> sources = request.labels().stream().map(Output::root).collect(Collectors.toSet());
         boolean grows = files.read(folder.resolve(DESCRIPTION))
                 .map(AssemblyOpener::sourcesOf)
-                .filter(earlier -> !earlier.isEmpty() && sources.containsAll(earlier))
+                .filter(earlier -> !earlier.isEmpty()
+                        && (sources.containsAll(earlier) || haveMoved(earlier, sources, folder, files)))
                 .isPresent();
         String result =
                 sources.stream().map(Location::toString).sorted().collect(Collectors.joining("\n", "dataset\n", ""));
         new OverwriteGuard(files, folder, asked.replace()).reserve(result, FILES, grows);
         return request;
+    }
+
+    /** Whether the earlier labels of a dataset have left their folders on a disk, and the given labels have all of its videos. */
+    private static boolean haveMoved(
+            List<Location> earlier, Set<Location> sources, Location dataset, FileSystem files) {
+        if (earlier.stream()
+                .anyMatch(place -> !sources.contains(place)
+                        && (place.path().isEmpty() || files.stat(place).isPresent()))) {
+            return false;
+        }
+        Set<String> digests = sources.stream()
+                .filter(files::isFolder)
+                .flatMap(source -> StoredSummary.find(files, source).stream())
+                .flatMap(run -> run.videos().stream())
+                .map(StoredSummary.SourceVideo::digest)
+                .collect(Collectors.toSet());
+        Set<String> needed = new HashSet<>();
+        try (InputStream videos = files.open(dataset.resolve(VIDEOS)).orElseGet(InputStream::nullInputStream)) {
+            Json.readLines(
+                    videos,
+                    JsonNode.class,
+                    video -> needed.add(video.path("sha256").asText()));
+        } catch (IOException e) {
+            // The guard then refuses, since nothing shows whose dataset this is.
+            return false;
+        }
+        return !needed.isEmpty() && digests.containsAll(needed);
     }
 
     /** The labels that a dataset.json names; none if it is another program's. */
