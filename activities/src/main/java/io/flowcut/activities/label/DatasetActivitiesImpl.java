@@ -8,10 +8,10 @@ import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetActivities;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.dataset.DatasetActivities.VideosRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -59,7 +59,7 @@ public record DatasetActivitiesImpl(ArtifactStore store, FrameNames names, FileS
     }
 
     @Override
-    public DatasetResult assemble(AssembleRequest request) {
+    public DatasetResult assemble(OutputRequest request) {
         return ActivityBoundary.call(progress -> {
             try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
                 DatasetResult result = new JobOutputBuilder(store, names, outputs, request, progress).process();

@@ -10,15 +10,15 @@ import io.flowcut.activities.collection.CollectionMerge;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CorrectionState;
-import io.flowcut.activities.label.DatasetAssembly.Assembled;
+import io.flowcut.activities.label.OutputBuilder.Assembled;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.OutputManifest;
-import io.flowcut.activities.output.StagedAssembly;
 import io.flowcut.activities.output.StagedChanges;
+import io.flowcut.activities.output.StagedOutput;
 import io.flowcut.activities.output.packed.PackedFolder;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /** The last step before publishing: joins the videos of a job with a snapshot of its output, and stages what the output lacks of their labels. */
 public record JobOutputBuilder(
-        ArtifactStore store, FrameNames names, FileSystem files, AssembleRequest request, StepProgress progress) {
+        ArtifactStore store, FrameNames names, FileSystem files, OutputRequest request, StepProgress progress) {
     private static final Logger LOG = LoggerFactory.getLogger(JobOutputBuilder.class);
 
     DatasetResult process() {
@@ -39,11 +39,11 @@ public record JobOutputBuilder(
     }
 
     /** Stages the labels that follow a snapshot, in place of any that the job has staged before. The caller has the turn to write to the output. */
-    public StagedAssembly stageOn(OutputSnapshot base) {
+    public StagedOutput stageOn(OutputSnapshot base) {
         return stage(base, /* inTurn= */ true);
     }
 
-    private StagedAssembly stage(OutputSnapshot base, boolean inTurn) {
+    private StagedOutput stage(OutputSnapshot base, boolean inTurn) {
         try {
             return mergeWith(base, inTurn);
         } catch (FlowCutException e) {
@@ -57,7 +57,7 @@ public record JobOutputBuilder(
         }
     }
 
-    private StagedAssembly mergeWith(OutputSnapshot base, boolean inTurn) {
+    private StagedOutput mergeWith(OutputSnapshot base, boolean inTurn) {
         CollectionMerge merge = new CollectionMerge(store, base, request.config(), progress.tally("videos listed"));
         CollectionMerge.Merged merged = merge.process(request.outcomes());
         String version = base.version();
@@ -70,7 +70,7 @@ public record JobOutputBuilder(
         }
         Assembled next = write(merged, base);
         new GcRoots(store).keepStaged(next.manifest(), request.outcomes());
-        StagedAssembly staged = new StagedAssembly(version, request.outcomes(), next.result(), next.manifest());
+        StagedOutput staged = new StagedOutput(version, request.outcomes(), next.result(), next.manifest());
         staged.write(files, Location.of(request.output()));
         return staged;
     }
@@ -94,12 +94,12 @@ public record JobOutputBuilder(
         // It is read first, so that a correction which is saved meanwhile counts as missing.
         CorrectionState corrections = CorrectionState.read(files, output());
         CheckedTracks checked = new CheckedTracks(files, request.output(), store, merged.outcomes());
-        Assembled assembled = new DatasetAssembly(store, names)
+        Assembled assembled = new OutputBuilder(store, names)
                 .reusing(hasLeftovers && progress.attempt() > 1 ? batches.and(staged.parts()) : batches)
                 .after(merged.changes())
                 .numbering(new ClassNumbers(base.classes(), change))
                 .process(
-                        new AssembleRequest(request.name(), merged.outcomes(), request.config(), request.output()),
+                        new OutputRequest(request.name(), merged.outcomes(), request.config(), request.output()),
                         new OutputFolder(files, request.output()),
                         checked,
                         progress);

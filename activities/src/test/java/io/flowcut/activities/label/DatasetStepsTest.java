@@ -35,10 +35,10 @@ import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetActivities;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.VideosRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
@@ -217,14 +217,14 @@ class DatasetStepsTest {
     }
 
     /** It cuts tracks where it can. */
-    private DatasetAssembly assembly() {
-        return new DatasetAssembly(store, video -> new ComputedList<>(video.frames(), i -> "img " + i), 1000);
+    private OutputBuilder assembly() {
+        return new OutputBuilder(store, video -> new ComputedList<>(video.frames(), i -> "img " + i), 1000);
     }
 
-    private DatasetResult assembleOnce(DatasetAssembly assembly, ArtifactRef outcomes, StepProgress progress) {
+    private DatasetResult assembleOnce(OutputBuilder assembly, ArtifactRef outcomes, StepProgress progress) {
         String uri = out.toUri().toString();
         return assembly.process(
-                        new AssembleRequest("test", outcomes, PipelineConfig.DEFAULT, uri),
+                        new OutputRequest("test", outcomes, PipelineConfig.DEFAULT, uri),
                         OutputFolder.of(out),
                         new CheckedTracks(DiskFiles.FAST, uri, store, outcomes),
                         progress)
@@ -371,7 +371,7 @@ class DatasetStepsTest {
     }
 
     private DatasetResult assemble(ArtifactRef outcomes) {
-        return activities.assemble(new AssembleRequest(
+        return activities.assemble(new OutputRequest(
                 "test", outcomes, PipelineConfig.DEFAULT, out.toUri().toString()));
     }
 

@@ -29,8 +29,8 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
@@ -93,9 +93,9 @@ final class LongVideoProcess {
         VideoOutcome outcome = new VideoOutcome(0, Optional.of(video), Optional.empty());
         ArtifactRef outcomes = new Outcomes(store).append(new OutcomesRequest(Optional.empty(), List.of(outcome)));
         String uri = out.toUri().toString();
-        new DatasetAssembly(store, names)
+        new OutputBuilder(store, names)
                 .process(
-                        new AssembleRequest("long", outcomes, config, uri),
+                        new OutputRequest("long", outcomes, config, uri),
                         OutputFolder.of(out),
                         new CheckedTracks(DiskFiles.FAST, uri, store, outcomes),
                         UNHEARD);

@@ -7,8 +7,8 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.corrections.CheckedTracks;
-import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.label.MaskExport;
+import io.flowcut.activities.label.OutputBuilder;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
@@ -23,8 +23,8 @@ import io.flowcut.worker.output.SummaryFacts;
 import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
@@ -83,7 +83,7 @@ public record GeneratedOutput(IntConsumer finished) {
         }
     }
 
-    private static DatasetAssembly.Assembled assemble(
+    private static OutputBuilder.Assembled assemble(
             String name, PipelineConfig config, List<VideoResult> videos, Storage storage, String output) {
         ArtifactStore store = storage.artifacts();
         FrameNames names = FrameNames.stored(storage.artifacts());
@@ -95,9 +95,8 @@ public record GeneratedOutput(IntConsumer finished) {
             outcomes.add(new VideoOutcome(outcomes.size(), Optional.of(video), Optional.empty()));
         }
         ArtifactRef recorded = new Outcomes(store).append(new OutcomesRequest(Optional.empty(), outcomes));
-        AssembleRequest request = new AssembleRequest(name, recorded, config, output);
+        OutputRequest request = new OutputRequest(name, recorded, config, output);
         CheckedTracks checked = new CheckedTracks(storage.files(), output, store, recorded);
-        return new DatasetAssembly(store, names)
-                .process(request, Provenance.GROUND_TRUTH, folder, checked, frames -> {});
+        return new OutputBuilder(store, names).process(request, Provenance.GROUND_TRUTH, folder, checked, frames -> {});
     }
 }

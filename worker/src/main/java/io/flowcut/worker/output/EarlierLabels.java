@@ -10,7 +10,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.VisSplice;
-import io.flowcut.activities.label.DatasetAssembly;
+import io.flowcut.activities.label.OutputBuilder;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFormat;
@@ -122,7 +122,7 @@ final class EarlierLabels {
      *
      * @param assembly writes the files to the staging folder, given the names of the frames
      */
-    DatasetAssembly.Assembled assemble(Location staging, Function<FrameNames, DatasetAssembly.Assembled> assembly) {
+    OutputBuilder.Assembled assemble(Location staging, Function<FrameNames, OutputBuilder.Assembled> assembly) {
         FrameNames all = FrameNames.stored(store);
         if (kept.isEmpty()) {
             return assembly.apply(all);
@@ -141,7 +141,7 @@ final class EarlierLabels {
     }
 
     /** Puts the kept videos into the files that were staged without them. */
-    private DatasetAssembly.Assembled complete(Location staging, DatasetAssembly.Assembled partial) {
+    private OutputBuilder.Assembled complete(Location staging, OutputBuilder.Assembled partial) {
         DatasetResult staged = partial.result();
         Outcomes outcomes = new Outcomes(store);
         ArtifactRef corrected = outcomes.replace(staged.outcomes(), this::kept);
@@ -152,7 +152,7 @@ final class EarlierLabels {
         Map<String, Long> tracks = splice(OutputNames.ANNOTATIONS, staging, ids, digest);
         splice(OutputNames.SEGMENTS, staging, ids, digest);
         String labels = Sha256.finish(digest);
-        return new DatasetAssembly.Assembled(
+        return new OutputBuilder.Assembled(
                 staged.with(corrected, labels, staged.stats(), staged.classes().map(counts -> plus(counts, tracks))),
                 partial.manifest().withLabels(labels, List.of(partial.manifest().found(), corrected)));
     }

@@ -12,19 +12,19 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CorrectionState;
-import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.label.JobOutputBuilder;
+import io.flowcut.activities.label.OutputBuilder;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputManifest;
-import io.flowcut.activities.output.StagedAssembly;
 import io.flowcut.activities.output.StagedChanges;
+import io.flowcut.activities.output.StagedOutput;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.OutputSummary;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
@@ -115,12 +115,12 @@ public final class Publication {
             staging.delete();
             return SummaryReader.read(files, root).orElseThrow();
         }
-        StagedAssembly assembly = StagedAssembly.find(files, staging.place())
+        StagedOutput assembly = StagedOutput.find(files, staging.place())
                 .orElseThrow(() -> FlowCutException.lost(root, "the staged labels of the job are missing", null));
         if (isStale(assembly, base)) {
             LOG.info("{} has changed since the job read it, so the labels are assembled again", root);
-            AssembleRequest again =
-                    new AssembleRequest(request.name(), assembly.ofTheJob(), request.config(), request.output());
+            OutputRequest again =
+                    new OutputRequest(request.name(), assembly.ofTheJob(), request.config(), request.output());
             assembly = new JobOutputBuilder(store, FrameNames.stored(store), files, again, writer.progress())
                     .stageOn(base);
             staging.lookAgain();
@@ -131,7 +131,7 @@ public final class Publication {
         return publish(base, staging, result, assembly.manifest());
     }
 
-    private boolean isStale(StagedAssembly assembly, OutputSnapshot base) {
+    private boolean isStale(StagedOutput assembly, OutputSnapshot base) {
         return !assembly.base().equals(base.version())
                 || !CorrectionState.read(files, root)
                         .files()
@@ -235,7 +235,7 @@ public final class Publication {
         DatasetResult result = manifest.filter(
                         run -> !run.digest().equals(labels.result().digest()))
                 .map(run ->
-                        DatasetAssembly.describe(from.storage().artifacts(), run, summary.map(StoredSummary::classes)))
+                        OutputBuilder.describe(from.storage().artifacts(), run, summary.map(StoredSummary::classes)))
                 .orElse(labels.result());
         try (OutputWriter writer = to.writeAsOwner(progress)) {
             Staging staging = writer.stage();
@@ -265,11 +265,11 @@ public final class Publication {
 
     /** Publishes labels that this process writes at once, without a report. */
     public static OutputSummary ofGenerated(
-            Output output, Function<String, DatasetAssembly.Assembled> writeTo, Supplier<SummaryFacts> facts) {
+            Output output, Function<String, OutputBuilder.Assembled> writeTo, Supplier<SummaryFacts> facts) {
         try (OutputWriter writer = output.write(Duration.ZERO)) {
             OutputSnapshot base = writer.snapshot();
             Staging staging = writer.stage();
-            DatasetAssembly.Assembled written = writeTo.apply(staging.place().uri());
+            OutputBuilder.Assembled written = writeTo.apply(staging.place().uri());
             SummaryWriter.Labels next = new SummaryWriter.Labels(
                     written.result(), Optional.of(written.manifest()), staging.digests(writer.progress()));
             return commit(writer, base, staging, next, facts.get(), Map.of(), SummaryWriter.Report.POSTPONED);

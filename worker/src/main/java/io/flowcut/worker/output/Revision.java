@@ -9,9 +9,9 @@ import io.flowcut.activities.collection.ClassNumbers;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CorrectionState;
-import io.flowcut.activities.label.DatasetAssembly;
 import io.flowcut.activities.label.EarlierBatches;
 import io.flowcut.activities.label.MaskExport;
+import io.flowcut.activities.label.OutputBuilder;
 import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.GcRoots;
@@ -22,7 +22,7 @@ import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
@@ -129,7 +129,7 @@ public final class Revision {
         Staging staging = writer.stage();
         List<String> withNewMasks =
                 facts.config().pipeline().dataset().packed() ? List.of() : stageMasks(staging, facts, checked, changed);
-        DatasetAssembly.Assembled assembled = assemble(staging, facts, checked, changed);
+        OutputBuilder.Assembled assembled = assemble(staging, facts, checked, changed);
         Iterable<VideoResult> videos =
                 new Outcomes(store).labelled(assembled.result().outcomes());
         Set<String> outdated = base.idsInTheFiles();
@@ -192,11 +192,11 @@ public final class Revision {
         return staged;
     }
 
-    private DatasetAssembly.Assembled assemble(
+    private OutputBuilder.Assembled assemble(
             Staging staging, SummaryFacts facts, CheckedTracks checked, Predicate<VideoResult> changed) {
         PipelineConfig pipeline = facts.config().pipeline();
-        AssembleRequest request = new AssembleRequest(
-                facts.name(), found, pipeline, staging.place().uri());
+        OutputRequest request =
+                new OutputRequest(facts.name(), found, pipeline, staging.place().uri());
         OutputFolder folder = new OutputFolder(files, request.output());
         CollectionChanges changes = base.manifest()
                 .map(OutputManifest::changes)
@@ -208,7 +208,7 @@ public final class Revision {
         EarlierBatches batches = pipeline.dataset().packed()
                 ? EarlierBatches.of(new PackedFolder(files, output.root()), base.manifest())
                 : EarlierBatches.NONE;
-        Function<FrameNames, DatasetAssembly.Assembled> assembly = names -> new DatasetAssembly(store, names)
+        Function<FrameNames, OutputBuilder.Assembled> assembly = names -> new OutputBuilder(store, names)
                 .reusing(batches)
                 .after(changes)
                 .numbering(numbers)

@@ -30,8 +30,8 @@ import io.flowcut.worker.jobs.inputs.InputState;
 import io.flowcut.worker.jobs.inputs.Preparation;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.DatasetActivities;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
@@ -168,7 +168,7 @@ class LargeResultTest {
         try (Activities steps =
                 new Activities(new DatasetActivitiesImpl(storage.artifacts(), names, storage.files()))) {
             return steps.stub(DatasetActivities.class)
-                    .assemble(new AssembleRequest(request.name(), outcomes, request.config(), request.output()));
+                    .assemble(new OutputRequest(request.name(), outcomes, request.config(), request.output()));
         }
     }
 

@@ -19,9 +19,9 @@ import io.flowcut.worker.demo.GeneratedVideos;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.dataset.DatasetActivities;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
@@ -81,7 +81,7 @@ class OtherTracksTest {
             dataset.exportMasks(new ExportRequest(video, config.pipeline(), staging));
             ArtifactRef outcomes = dataset.recordOutcomes(new OutcomesRequest(
                     Optional.empty(), List.of(new VideoOutcome(0, Optional.of(video), Optional.empty()))));
-            DatasetResult result = dataset.assemble(new AssembleRequest("clips", outcomes, config.pipeline(), staging));
+            DatasetResult result = dataset.assemble(new OutputRequest("clips", outcomes, config.pipeline(), staging));
             DatasetRequest request = new DatasetRequest(
                     "clips", outcomes, 1, config.pipeline(), staging, false, Optional.empty(), "", 0, Optional.empty());
             Publication.ofJob(

@@ -16,7 +16,7 @@ import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.activities.output.Outcomes;
-import io.flowcut.activities.output.StagedAssembly;
+import io.flowcut.activities.output.StagedOutput;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -292,7 +292,7 @@ class OutputWritersTest {
         StagedLabels labels = jobs.stage(give("b", 2), true);
         Location staging = Location.of(labels.opened().request().output());
         Path out = folder.resolve("out");
-        StagedAssembly.find(DiskFiles.FAST, staging)
+        StagedOutput.find(DiskFiles.FAST, staging)
                 .orElseThrow()
                 .manifest()
                 .write(jobs.storage().artifacts());

@@ -41,9 +41,9 @@ import io.flowcut.workflows.assembly.AssemblyActivities;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.dataset.DatasetActivities;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
@@ -383,7 +383,7 @@ class PublishingFaultsTest {
     /** What the workflow of a dataset writes. */
     private DatasetResult stage(List<VideoResult> videos, String output) {
         videos.forEach(video -> dataset.exportMasks(new ExportRequest(video, labelling.pipeline(), output)));
-        return dataset.assemble(new AssembleRequest("clips", outcomes(videos), labelling.pipeline(), output));
+        return dataset.assemble(new OutputRequest("clips", outcomes(videos), labelling.pipeline(), output));
     }
 
     private void label(List<VideoResult> videos, Location output) {
@@ -576,7 +576,7 @@ class PublishingFaultsTest {
         List<VideoResult> videos = videos(2, 2);
         String inPlace = StagingFolder.in(out, /* masksInPlace= */ true).uri();
         dataset.exportMasks(new ExportRequest(videos.get(0), CONFIG.pipeline(), inPlace));
-        dataset.assemble(new AssembleRequest("clips", outcomes(videos), CONFIG.pipeline(), inPlace));
+        dataset.assemble(new OutputRequest("clips", outcomes(videos), CONFIG.pipeline(), inPlace));
         assertThat(files().keySet())
                 .filteredOn(name -> name.startsWith(OutputNames.MASKS))
                 .containsExactly(

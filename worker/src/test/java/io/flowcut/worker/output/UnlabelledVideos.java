@@ -28,7 +28,7 @@ import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
@@ -89,8 +89,8 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
         for (int i = 0; i < videos.size(); i++) {
             outcomes.put(i, result(videos.get(i)));
         }
-        AssembleRequest assembly =
-                new AssembleRequest(request.name(), outcomes.flush(), request.config(), request.output());
+        OutputRequest assembly =
+                new OutputRequest(request.name(), outcomes.flush(), request.config(), request.output());
         JobOutputBuilder step = new JobOutputBuilder(
                 storage.artifacts(), FrameNames.stored(storage.artifacts()), storage.files(), assembly, done -> {});
         return new StagedLabels(opened, step.stageOn(output().snapshot()).result());

@@ -25,8 +25,8 @@ import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.Publication;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
@@ -126,7 +126,7 @@ class ReviewBenchmark {
                             store,
                             FrameNames.stored(store),
                             storage.files(),
-                            new AssembleRequest("review", found, config.pipeline(), staging),
+                            new OutputRequest("review", found, config.pipeline(), staging),
                             done -> {})
                     .stageOn(new OutputSnapshot(storage.files(), store, Location.of(out)))
                     .result();

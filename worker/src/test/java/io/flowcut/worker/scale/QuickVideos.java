@@ -6,7 +6,7 @@ import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
-import io.flowcut.activities.label.DatasetAssembly;
+import io.flowcut.activities.label.OutputBuilder;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
@@ -17,10 +17,10 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.dataset.DatasetActivities;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.dataset.DatasetActivities.VideosRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -171,9 +171,9 @@ final class QuickVideos {
             }
 
             @Override
-            public DatasetResult assemble(AssembleRequest request) {
+            public DatasetResult assemble(OutputRequest request) {
                 DiskFiles files = DiskFiles.FAST;
-                return ActivityBoundary.call(progress -> new DatasetAssembly(store, names)
+                return ActivityBoundary.call(progress -> new OutputBuilder(store, names)
                         .process(
                                 request,
                                 new OutputFolder(files, request.output()),

@@ -50,7 +50,7 @@ public interface DatasetActivities {
 
     /** Everything the dataset is made of. */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record AssembleRequest(String name, ArtifactRef outcomes, PipelineConfig config, String output) {}
+    record OutputRequest(String name, ArtifactRef outcomes, PipelineConfig config, String output) {}
 
     /** Splits a manifest, so that any of its videos is found without reading those before it. */
     ManifestIndex indexManifest(ArtifactRef manifest);
@@ -65,5 +65,5 @@ public interface DatasetActivities {
     StepStats exportMasks(ExportRequest request);
 
     /** Writes annotations.json and segments.json and returns the counts. */
-    DatasetResult assemble(AssembleRequest request);
+    DatasetResult assemble(OutputRequest request);
 }

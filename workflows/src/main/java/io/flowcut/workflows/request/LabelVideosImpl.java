@@ -13,9 +13,9 @@ import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.dataset.DatasetActivities;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.dataset.DatasetActivities.VideosRequest;
 import io.flowcut.workflows.dataset.DatasetCheckpoint;
@@ -228,7 +228,7 @@ public final class LabelVideosImpl extends StagedWorkflow implements RequestWork
                         request.config().dataset().packed()
                                 ? "Write the packed labels"
                                 : "Write annotations.json and segments.json")
-                .assemble(new AssembleRequest(request.name(), outcomes.get(), request.config(), request.output()));
+                .assemble(new OutputRequest(request.name(), outcomes.get(), request.config(), request.output()));
     }
 
     /** The videos that this pass has not finished. */

@@ -6,10 +6,10 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.dataset.DatasetActivities;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
 import io.flowcut.workflows.dataset.DatasetActivities.OutcomesRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
 import io.flowcut.workflows.dataset.DatasetActivities.VideosRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -422,7 +422,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     }
 
     @Override
-    public DatasetResult assemble(AssembleRequest request) {
+    public DatasetResult assemble(OutputRequest request) {
         begin("assemble", "", 0);
         List<VideoOutcome> all = outcomes(request.outcomes());
         List<VideoResult> labelled =

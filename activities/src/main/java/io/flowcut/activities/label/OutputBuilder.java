@@ -12,7 +12,7 @@ import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.dataset.ClassCounts;
-import io.flowcut.workflows.dataset.DatasetActivities.AssembleRequest;
+import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Naming;
@@ -27,7 +27,7 @@ import java.util.Optional;
  * Puts the labels together from the artifacts of all videos, one video at a time: annotations.json and segments.json, or the
  * packed layout. They appear only when they are complete; when anything fails, those of an earlier run stay.
  */
-public final class DatasetAssembly {
+public final class OutputBuilder {
     private final ArtifactStore store;
     private final FrameNames names;
     private final long wholeBytes;
@@ -38,36 +38,35 @@ public final class DatasetAssembly {
     /** Labels that were written, and what they were made from. Whoever publishes them keeps the manifest in the store. */
     public record Assembled(DatasetResult result, OutputManifest manifest) {}
 
-    public DatasetAssembly(ArtifactStore store, FrameNames names) {
+    public OutputBuilder(ArtifactStore store, FrameNames names) {
         this(store, names, VideoParts.EARLIER_HEAP);
     }
 
-    DatasetAssembly(ArtifactStore store, FrameNames names, long wholeBytes) {
+    OutputBuilder(ArtifactStore store, FrameNames names, long wholeBytes) {
         this.wholeBytes = wholeBytes;
         this.store = store;
         this.names = names;
     }
 
     /** Leaves out the parts of the packed layout that are written already. */
-    public DatasetAssembly reusing(EarlierBatches batches) {
+    public OutputBuilder reusing(EarlierBatches batches) {
         earlier = batches;
         return this;
     }
 
     /** For outcomes that were merged with those of earlier jobs. */
-    public DatasetAssembly after(CollectionChanges merged) {
+    public OutputBuilder after(CollectionChanges merged) {
         changes = merged;
         return this;
     }
 
-    public DatasetAssembly numbering(ClassNumbers classes) {
+    public OutputBuilder numbering(ClassNumbers classes) {
         numbers = classes;
         return this;
     }
 
     /** Writes a dataset whose labels were made as the configuration says. */
-    public Assembled process(
-            AssembleRequest request, OutputFolder output, CheckedTracks checked, StepProgress progress) {
+    public Assembled process(OutputRequest request, OutputFolder output, CheckedTracks checked, StepProgress progress) {
         return process(request, Provenance.of(request.config()), output, checked, progress);
     }
 
@@ -79,7 +78,7 @@ public final class DatasetAssembly {
      * @throws FlowCutException of type BadInput when no video was labelled
      */
     public Assembled process(
-            AssembleRequest request,
+            OutputRequest request,
             Provenance labelledBy,
             OutputFolder output,
             CheckedTracks checked,

@@ -15,14 +15,14 @@ import java.util.Optional;
  * @param ofTheJob the outcomes of the job's own videos, from which the labels are assembled again if the output has changed
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record StagedAssembly(String base, ArtifactRef ofTheJob, DatasetResult result, OutputManifest manifest) {
+public record StagedOutput(String base, ArtifactRef ofTheJob, DatasetResult result, OutputManifest manifest) {
     private static final String FILE = "assembly.json";
 
     public void write(FileSystem files, Location staging) {
         files.write(staging.resolve(FILE), out -> out.write(Json.line(this)));
     }
 
-    public static Optional<StagedAssembly> find(FileSystem files, Location staging) {
-        return files.read(staging.resolve(FILE)).map(content -> Json.own(content, StagedAssembly.class));
+    public static Optional<StagedOutput> find(FileSystem files, Location staging) {
+        return files.read(staging.resolve(FILE)).map(content -> Json.own(content, StagedOutput.class));
     }
 }
