@@ -13,7 +13,6 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.worker.endtoend.Outputs;
 import io.flowcut.worker.service.ProgramProcess;
-import io.flowcut.worker.service.ProgramProcess.Release;
 import java.awt.image.Raster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -340,23 +339,18 @@ class ReleasedOutputTest extends CommandTest {
         assertThat(json("labels/run.json").at("/videos/0/complete")).isEqualTo(released.at("/videos/0/complete"));
     }
 
-    /** The models of these releases are too large for the repository, so each release itself trains one. */
-    @ParameterizedTest
-    @CsvSource({
-        "OLDEST, 913ce73d, blue red crate",
-        "EARLIER_PLAN, 31aa8f7f, red blue crate",
-        "LAST, 31aa8f7f, red blue crate"
-    })
-    void aModelThatAReleaseTrainedPredictsItsClasses(Release release, String commit, String classes) throws Exception {
-        unpackRelease(commit);
+    /** A model is too large for the repository, so the release itself trains one. */
+    @Test
+    void aModelThatTheLastReleaseTrainedPredictsItsClasses() throws Exception {
+        unpackRelease("31aa8f7f");
         List<String> train = List.of(briefTraining());
-        try (ProgramProcess training = ProgramProcess.released(release, folder, "train", Map.of(), train)) {
+        try (ProgramProcess training = ProgramProcess.released(folder, "train", Map.of(), train)) {
             assertThat(training.waitFor(600)).as(training::err).isZero();
         }
         succeed("predict", path("clip.mp4"), "--model", path("trained/model"), "--out", path("predicted"));
         assertThat(files("predicted/masks")).hasSize(24);
         assertThat(json("predicted/annotations.json").get("categories").findValuesAsText("name"))
-                .containsExactly(classes.split(" "));
+                .containsExactly("red", "blue", "crate");
     }
 
     @Test

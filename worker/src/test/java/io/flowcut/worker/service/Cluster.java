@@ -198,18 +198,18 @@ final class Cluster implements AutoCloseable {
         return run.lastLine();
     }
 
-    String submitByRelease(ProgramProcess.Release release, Path inputs, String... more) throws InterruptedException {
+    String submitByRelease(Path inputs, String... more) throws InterruptedException {
         List<String> arguments = quick("submit", inputs.toString(), "--out", out().toString(), "--name", "t");
         arguments.addAll(List.of(more));
-        try (ProgramProcess submit = beginByRelease(release, arguments)) {
+        try (ProgramProcess submit = beginByRelease(arguments)) {
             assertThat(submit.waitFor(120)).as(submit.err()).isZero();
             return submit.out().strip();
         }
     }
 
-    /** Starts a command of a release against this cluster. */
-    ProgramProcess beginByRelease(ProgramProcess.Release release, List<String> arguments) {
-        return ProgramProcess.released(release, folder, arguments.get(0), environment, arguments);
+    /** Starts a command of the last release against this cluster. */
+    ProgramProcess beginByRelease(List<String> arguments) {
+        return ProgramProcess.released(folder, arguments.get(0), environment, arguments);
     }
 
     /** Starts a worker and waits until it polls. */
@@ -254,7 +254,7 @@ final class Cluster implements AutoCloseable {
 
     /** Starts a worker. */
     ProgramProcess beginWorker(String... more) {
-        return beginWorker(Optional.empty(), more);
+        return beginWorker(false, more);
     }
 
     /** Starts a worker with the log that it has by default. */
@@ -263,18 +263,18 @@ final class Cluster implements AutoCloseable {
                 .await("worker ready");
     }
 
-    /** Starts a worker of a release. */
-    ProgramProcess beginReleasedWorker(ProgramProcess.Release release) {
-        return beginWorker(Optional.of(release));
+    /** Starts a worker of the last release. */
+    ProgramProcess beginReleasedWorker() {
+        return beginWorker(true);
     }
 
-    private ProgramProcess beginWorker(Optional<ProgramProcess.Release> release, String... more) {
+    private ProgramProcess beginWorker(boolean released, String... more) {
         List<String> arguments = new ArrayList<>(List.of("worker", "--debug", "--set", "worker.slots=1"));
         arguments.addAll(List.of(more));
         Map<String, String> own = environmentOfNextWorker();
         String name = "worker-" + workers.size();
-        ProgramProcess worker = release.isPresent()
-                ? ProgramProcess.released(release.get(), folder, name, own, arguments)
+        ProgramProcess worker = released
+                ? ProgramProcess.released(folder, name, own, arguments)
                 : ProgramProcess.start(folder, name, own, arguments);
         workers.add(worker);
         return worker;

@@ -45,28 +45,12 @@ public final class ProgramProcess implements AutoCloseable {
         return start(command, logs, name, environment);
     }
 
-    /** The releases that {@code .ci/run} builds, each with the variable that names its launcher. */
-    public enum Release {
-        /** 594c7f29. */
-        LAST("FLOWCUT_RELEASE"),
-        /** a24d72ef, whose PlanVersion is neither today's nor that of the last release. */
-        EARLIER_PLAN("FLOWCUT_EARLIER_PLAN_RELEASE"),
-        /** 913ce73d, the oldest one whose workers can share a job with today's. */
-        OLDEST("FLOWCUT_OLDEST_RELEASE");
-
-        private final String variable;
-
-        Release(String variable) {
-            this.variable = variable;
-        }
-    }
-
-    /** The same with a release. Without its build the calling test is skipped, or fails when FLOWCUT_REQUIRE_SERVICES=1. */
+    /** The same with the last release, which {@code .ci/run} builds. Without its build the calling test is skipped, or fails when FLOWCUT_REQUIRE_SERVICES=1. */
     public static ProgramProcess released(
-            Release release, Path logs, String name, Map<String, String> environment, List<String> arguments) {
-        String launcher = System.getenv(release.variable);
+            Path logs, String name, Map<String, String> environment, List<String> arguments) {
+        String launcher = System.getenv("FLOWCUT_RELEASE");
         if (launcher == null) {
-            String missing = "no build of the release (set " + release.variable + ")";
+            String missing = "no build of the release (set FLOWCUT_RELEASE)";
             if ("1".equals(System.getenv("FLOWCUT_REQUIRE_SERVICES"))) {
                 throw new IllegalStateException("FLOWCUT_REQUIRE_SERVICES=1 and " + missing);
             }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.worker.jobs.status.JobStatus;
-import io.flowcut.worker.service.ProgramProcess.Release;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -56,9 +55,9 @@ class UpgradeTest {
     @Test
     void aLabellingJobKeepsItsFinishedVideosAndEndsAfterARollingUpgrade() throws Exception {
         try (Cluster cluster = new Cluster(server, folder)) {
-            ProgramProcess released = cluster.beginReleasedWorker(Release.LAST);
+            ProgramProcess released = cluster.beginReleasedWorker();
             Path videos = Cluster.videos(folder, VIDEOS, 16);
-            String job = cluster.submitByRelease(Release.LAST, videos, "--set", "dataset.parallelism=1");
+            String job = cluster.submitByRelease(videos, "--set", "dataset.parallelism=1");
             pauseInVideo(cluster, job, 1);
             List<HistoryEvent> finished = cluster.history(WorkflowIds.video(job, "video-0"));
             assertThat(finished).last().matches(HistoryEvent::hasWorkflowExecutionCompletedEventAttributes);
@@ -85,11 +84,11 @@ class UpgradeTest {
     @Test
     void aJobThatAppendsIsFinishedAfterTheUpgrade() throws Exception {
         try (Cluster cluster = new Cluster(server, folder)) {
-            ProgramProcess released = cluster.beginReleasedWorker(Release.LAST);
+            ProgramProcess released = cluster.beginReleasedWorker();
             Path videos = Cluster.videos(folder, 2, 16);
-            String first = cluster.submitByRelease(Release.LAST, videos.resolve("video-0"));
+            String first = cluster.submitByRelease(videos.resolve("video-0"));
             assertThat(cluster.await(first, status -> !status.open()).state()).isEqualTo("done");
-            String job = cluster.submitByRelease(Release.LAST, videos.resolve("video-1"), "--append");
+            String job = cluster.submitByRelease(videos.resolve("video-1"), "--append");
             pauseInVideo(cluster, job, 1);
             assertThat(released.terminate(60)).isZero();
 
@@ -122,7 +121,7 @@ class UpgradeTest {
             new EngineFaults(cluster, folder).slowDownTraining();
             List<String> train = train(data, cluster.out());
             String job;
-            try (ProgramProcess released = cluster.beginByRelease(Release.LAST, train)) {
+            try (ProgramProcess released = cluster.beginByRelease(train)) {
                 Cluster.eventually(
                         () -> assertThat(trainingRuns()).as(released::err).isNotEmpty());
                 job = trainingRuns().get(0);
@@ -175,7 +174,7 @@ class UpgradeTest {
     }
 
     private void runRelease(List<String> arguments) throws InterruptedException {
-        try (ProgramProcess release = ProgramProcess.released(Release.LAST, folder, "release", Map.of(), arguments)) {
+        try (ProgramProcess release = ProgramProcess.released(folder, "release", Map.of(), arguments)) {
             assertThat(release.waitFor(300)).as(release::err).isZero();
         }
     }
