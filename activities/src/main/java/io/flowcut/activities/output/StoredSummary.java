@@ -189,11 +189,6 @@ public record StoredSummary(
             return new Coverage(footage.labelled(), ignored);
         }
 
-        /** As in {@link Footage}. */
-        public boolean sharesSide() {
-            return footage.sharesSide();
-        }
-
         /** The mean number of frames that share their masks in slow motion; else 1. */
         public double stride() {
             return footage.stride();

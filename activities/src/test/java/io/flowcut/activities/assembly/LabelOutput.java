@@ -86,8 +86,7 @@ final class LabelOutput {
                                 Footage.FROM_FILE,
                                 List.of(),
                                 List.of(),
-                                "",
-                                /* sharesSide= */ false)));
+                                "")));
         return this;
     }
 

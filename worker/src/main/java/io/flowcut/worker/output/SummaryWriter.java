@@ -27,7 +27,6 @@ import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.output.RecordedOrigin;
-import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.WorkingFrames;
@@ -67,10 +66,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -86,9 +83,6 @@ final class SummaryWriter {
     private final Storage storage;
     private final Location folder;
 
-    /** The digests of the videos that keep the side of a split which they had in an earlier release, also when they are labelled again. */
-    private final Set<String> onTheirOwnSide;
-
     /** @param manifest empty where the store does not know what the labels were made from */
     record Labels(DatasetResult result, Optional<OutputManifest> manifest, LabelDigests digests) {}
 
@@ -100,11 +94,6 @@ final class SummaryWriter {
 
     /** @param base the version before */
     SummaryWriter(OutputWriter writer, OutputSnapshot base, SummaryFacts facts, Labels labels) {
-        onTheirOwnSide = base.findSummary().stream()
-                .flatMap(run -> run.videos().stream())
-                .filter(video -> !video.sharesSide())
-                .map(SourceVideo::digest)
-                .collect(Collectors.toSet());
         this.facts = facts;
         this.labels = labels;
         output = writer.output();
@@ -313,7 +302,7 @@ final class SummaryWriter {
                 result.plan().orElse(null),
                 result.shots(),
                 info.fixedCamera(),
-                info.footage().sharingSide(!onTheirOwnSide.contains(info.digest())),
+                info.footage(),
                 ignored,
                 complete,
                 Stream.concat(info.warnings().stream(), doubts.stream().map(Doubt::warning))

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,9 @@ class ReleasedFormatsTest {
     /** The values of run.json that every edit computes again: who wrote it, the label files, the class counts, and the job's time outside its videos. */
     private static final String COMPUTED =
             "/(formatVersion|versions/.*|digests/(?!inputs).*|videos/\\d+/uri|classes/tracks/.*|steps/.*|gpu/seconds)";
+
+    /** Format 10 stored this flag for the split, which no longer needs it. */
+    private static final String UNUSED = "/footage/sharesSide";
 
     @TempDir
     Path folder;
@@ -68,7 +72,7 @@ class ReleasedFormatsTest {
         assertThat(read(labels.resolve(OutputNames.RUN)).get("formatVersion").asInt())
                 .isEqualTo(OutputFormat.CURRENT);
         Map<String, String> recorded = values(summary);
-        recorded.keySet().removeIf(pointer -> pointer.matches(COMPUTED));
+        recorded.keySet().removeIf(pointer -> pointer.matches(COMPUTED) || pointer.endsWith(UNUSED));
         assertThat(values(converted)).containsAllEntriesOf(recorded);
 
         assertThat(classes(labels)).startsWith(classes.toArray(String[]::new)).endsWith(NAME);
@@ -83,6 +87,18 @@ class ReleasedFormatsTest {
                             named || before.checked(),
                             visibleMasks(before, tracks)));
         });
+    }
+
+    @Test
+    void theDatasetOfFormat10IsExportedWithItsClassesAndBothSplits() throws IOException {
+        Path dataset = TestData.unpackRelease("88d90d8d", folder).resolve("dataset");
+        Path yolo = folder.resolve("yolo");
+
+        Reviewed.succeed("export", dataset.toString(), "--format", "yolo", "--out", yolo.toString());
+
+        assertThat(yolo.resolve("data.yaml")).content().containsSubsequence("red", "blue", "zebra");
+        assertThat(yolo.resolve("labels/train")).isNotEmptyDirectory();
+        assertThat(yolo.resolve("labels/val")).isNotEmptyDirectory();
     }
 
     /** A track as the label files have it. */

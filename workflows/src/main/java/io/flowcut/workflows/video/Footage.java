@@ -22,8 +22,6 @@ import java.util.List;
  * @param damagedImages the first of the images of a folder that are left out since they are damaged
  * @param fingerprint identifies the frames of the whole video in any container, and at the start of a file that has grown; empty for a TIFF stack, and
  *     where an earlier release has probed the video
- * @param sharesSide whether a split keeps it with the files that it continues. Only run.json says so, and not of the videos that an output had before
- *     splits did that, since these must keep their sides
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Footage(
@@ -40,8 +38,7 @@ public record Footage(
         @Added String timeSource,
         @Added List<Integer> otherStreams,
         @Added List<String> damagedImages,
-        @Added String fingerprint,
-        @Added boolean sharesSide) {
+        @Added String fingerprint) {
 
     public static final String SDR = "none";
     public static final String FROM_FILE = "file";
@@ -60,25 +57,6 @@ public record Footage(
         damagedImages = damagedImages == null
                 ? List.of()
                 : damagedImages.stream().limit(LISTED_IMAGES).toList();
-    }
-
-    public Footage sharingSide(boolean shares) {
-        return new Footage(
-                labelled,
-                region,
-                bars,
-                overlays,
-                stride,
-                idleFrames,
-                hdr,
-                toneMapped,
-                frameInterval,
-                pixelSize,
-                timeSource,
-                otherStreams,
-                damagedImages,
-                fingerprint,
-                shares);
     }
 
     /** Something that is fixed to the frame, from the frame {@code first} to before {@code end}. */
@@ -101,7 +79,6 @@ public record Footage(
                 "",
                 List.of(),
                 List.of(),
-                "",
-                /* sharesSide= */ false);
+                "");
     }
 }

@@ -114,8 +114,7 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
                 whole.index().hasTimes() ? Footage.FROM_FILE : Footage.ASSUMED,
                 whole.otherStreams(),
                 whole.damagedImages(),
-                FrameChecksums.of(whole.index()).fingerprint(),
-                /* sharesSide= */ false);
+                FrameChecksums.of(whole.index()).fingerprint());
         boolean plain = layout.hasAllPixels()
                 && !layout.mirrored()
                 && layout.labelled().equals(LabelledFrames.all(frames))
