@@ -68,7 +68,7 @@ class LargeResultTest {
     private static final String LAYOUT = System.getProperty("flowcut.result.layout", "packed");
     private static final int SIDE = 64;
 
-    /** What DatasetWorkflow records at a time. */
+    /** What a labelling job records at a time. */
     private static final int BATCH = 50;
 
     @TempDir
