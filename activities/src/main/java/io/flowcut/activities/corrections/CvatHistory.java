@@ -1,5 +1,7 @@
 package io.flowcut.activities.corrections;
 
+import com.google.common.collect.Iterables;
+import java.util.Set;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
@@ -50,10 +52,9 @@ public final class CvatHistory {
     /** The names of the video's files, the oldest first. */
     private final SortedSet<String> names = new TreeSet<>();
 
-    /** @param digest that of the video's content */
-    public CvatHistory(FileSystem files, Location output, String digest) {
+    public CvatHistory(FileSystem files, Location output, String videoId) {
         this.files = files;
-        folder = output.resolve(FOLDER).resolve(digest);
+        folder = output.resolve(FOLDER).resolve(videoId);
         files.list(folder, entry -> names.add(entry.location().name()));
         names.removeIf(NAME.asMatchPredicate().negate());
     }
@@ -70,13 +71,9 @@ public final class CvatHistory {
             LabelledDataset dataset,
             Collection<LabelledVideo> videos,
             Consumer<String> note) {
-        Map<String, SourceVideo> sources = run.byId();
+        Set<String> ids = run.byId().keySet();
         Map<Integer, String> classes = dataset.categoryNames();
-        for (LabelledVideo video : videos) {
-            SourceVideo source = sources.get(video.name());
-            if (source == null) {
-                continue;
-            }
+        for (LabelledVideo video : Iterables.filter(videos, one -> ids.contains(one.name()))) {
             List<LabelledTrack> exported = dataset.tracks(video);
             List<Track> tracks = new ArrayList<>();
             for (LabelledTrack track : exported) {
@@ -89,7 +86,7 @@ public final class CvatHistory {
                 }
             }
             try {
-                new CvatHistory(files, output, source.digest())
+                new CvatHistory(files, output, video.name())
                         .recordExport(CvatExport.fingerprint(exported, classes), tracks);
             } catch (FlowCutException e) {
                 note.accept(

@@ -72,7 +72,7 @@ public record CorrectionImport(FlowCutConfig config, String out) {
                 VideoResult video = Objects.requireNonNull(videos.get(one.video()));
                 VideoInfo info = video.info();
                 VideoTracks found = VideoTracks.read(store, video);
-                CvatHistory history = new CvatHistory(storage.files(), output.root(), info.digest());
+                CvatHistory history = new CvatHistory(storage.files(), output.root(), one.video());
                 CvatImport.Result changes =
                         file.compare(one.task(), found, checked.of(info), history, wanted.isPresent());
                 imported.add(new Imported(one.video(), changes));
