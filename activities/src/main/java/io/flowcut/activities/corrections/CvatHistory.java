@@ -1,7 +1,6 @@
 package io.flowcut.activities.corrections;
 
 import com.google.common.collect.Iterables;
-import java.util.Set;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
@@ -17,7 +16,6 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.StoredSummary;
-import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +25,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;

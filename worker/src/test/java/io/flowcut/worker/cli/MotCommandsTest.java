@@ -125,6 +125,26 @@ class MotCommandsTest extends CommandTest {
     }
 
     @Test
+    void aSecondExportIntoAFolderKeepsTheNumbersOfItsClasses() throws IOException {
+        writeLabels();
+        String first = Files.readString(folder.resolve("out/annotations.json"));
+        text(
+                "other/annotations.json",
+                first.replace("a/0", "b/0").replace("person", "dog").replaceFirst("dog", "ant"));
+        for (String format : List.of("mot", "mots", "mot-gt")) {
+            succeed("export", path("out"), "--format", format, "--out", path(format));
+            succeed("export", path("other"), "--format", format, "--out", path(format));
+        }
+
+        assertThat(folder.resolve("mot/classes.names")).hasContent("dog\nperson\nant\n");
+        assertThat(folder.resolve("mot/b.txt"))
+                .content()
+                .startsWith("1,9,3,2,3,2,0.5000,1,-1\n1,700,1,1,4,4,0.5000,3,-1");
+        assertThat(folder.resolve("mots/classes.names")).hasContent("car\nperson\ndog\nant\n");
+        assertThat(folder.resolve("mot-gt/b/gt/labels.txt")).hasContent("dog\nperson\nant\n");
+    }
+
+    @Test
     void groundTruthHasAFlagWhereATrackersResultHasItsScore() throws IOException {
         writeLabels();
         String first = "1,9,3,2,3,2,1,2,1\n1,700,1,1,4,4,1,1,1\n";

@@ -397,6 +397,9 @@ class TableExportTest extends CommandTest {
         byte[] expected = Files.readAllBytes(folder.resolve("tables/positions.parquet"));
 
         WorkFolder.remove(folder.resolve("labels/.flowcut/artifacts"));
+        assertThat(export()).as(err.toString()).isZero();
+        assertThat(folder.resolve("tables/positions.parquet")).hasBinaryContent(expected);
+        Files.delete(folder.resolve("labels/.flowcut/frames.jsonl"));
         assertThat(export()).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("clip.mkv: no such file or folder; its times need the video");
         Files.move(folder.resolve("away"), video);

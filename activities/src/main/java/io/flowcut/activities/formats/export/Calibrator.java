@@ -1,6 +1,7 @@
 package io.flowcut.activities.formats.export;
 
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.output.FrameRecords;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.VideoIndex;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Finds the times and the scale of a video, and where they come from: an option or the arena, else the file, else an assumption. What the file says is in the
- * artifacts of its labels. The video is read only where these are gone, or where the release that wrote them may have misread it.
+ * output, or else in the artifacts of its labels. The video is read only where both lack it, or where the release that wrote them may have misread it.
  *
  * @param warn is told each assumption and doubt, without the name of the video
  */
@@ -62,6 +63,10 @@ record Calibrator(DatasetImages images, Optional<Double> frameRate, Optional<Sca
     }
 
     private Stated stated(SourceVideo source) {
+        Optional<FrameRecords.Frames> frames = images.frames(source);
+        if (frames.isPresent()) {
+            return new Stated(frames.get().clock(), source.footage().pixelSize());
+        }
         Optional<VideoInfo> recorded = images.recorded(source);
         return recorded.isPresent() ? fromArtifacts(source, recorded.get()) : withoutArtifacts(source);
     }

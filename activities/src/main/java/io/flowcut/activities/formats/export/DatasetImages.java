@@ -19,6 +19,7 @@ import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.ImageReading;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.FrameRecords;
 import io.flowcut.activities.output.FrameSample;
 import io.flowcut.activities.output.FramesOrGrey;
 import io.flowcut.activities.output.LabelFiles;
@@ -34,7 +35,6 @@ import io.flowcut.activities.video.FolderFrames;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.ReleasedReading;
 import io.flowcut.activities.video.VideoIndex;
-import io.flowcut.activities.video.probe.Selection;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
@@ -83,6 +83,7 @@ public final class DatasetImages {
     private final Map<String, SourceVideo> sources;
     private final boolean severalRegions;
     private final Supplier<Map<String, VideoResult>> recorded = Suppliers.memoize(this::readResults)::get;
+    private final Supplier<FrameRecords> frameRecords;
     private final Supplier<Boolean> reachesStore = Suppliers.memoize(this::tryStore)::get;
 
     /** @param folder where the dataset lies */
@@ -97,12 +98,18 @@ public final class DatasetImages {
                 ? Optional.of(StoredSummary.read(new LabelFiles(storage.files()), folder.uri()))
                 : Optional.empty();
         sources = run.map(StoredSummary::byId).orElse(Map.of());
+        frameRecords = Suppliers.memoize(() -> new FrameRecords(storage.files(), folder))::get;
         severalRegions = run.filter(one -> areSeveral(one.config().region())).isPresent();
     }
 
     /** What run.json says of a video. */
     Optional<SourceVideo> source(LabelledVideo video) {
         return Optional.ofNullable(sources.get(video.name())).filter(source -> source.frames() == video.frames());
+    }
+
+    /** What the output itself holds about the frames of a video; empty where an earlier release wrote it. */
+    Optional<FrameRecords.Frames> frames(SourceVideo source) {
+        return frameRecords.get().of(source);
     }
 
     /** What the probe found when a video was labelled; empty where the artifacts of its labels are gone. */
@@ -150,6 +157,13 @@ public final class DatasetImages {
 
     /** The names of the files that a video's frames were read from; none unless it is a folder, of which the artifacts or the files are still there. */
     List<String> frameFiles(LabelledVideo video) {
+        return source(video)
+                .flatMap(this::frames)
+                .map(FrameRecords.Frames::files)
+                .orElseGet(() -> probedFiles(video));
+    }
+
+    private List<String> probedFiles(LabelledVideo video) {
         Optional<SourceVideo> source = source(video).filter(any -> reachesStore());
         Optional<VideoInfo> info = source.flatMap(this::recorded);
         try {
@@ -202,14 +216,10 @@ public final class DatasetImages {
     /** The regions of a video that was labelled in several; else none. Empty where the run had several, and the artifacts that tell are gone. */
     Optional<List<Rle>> regions(LabelledVideo video) {
         Optional<SourceVideo> source = source(video);
-        Optional<VideoInfo> info = source.flatMap(this::recorded);
-        if (info.isEmpty()) {
-            return source.isPresent() && severalRegions ? Optional.empty() : Optional.of(List.of());
-        }
-        return Optional.of(
-                areSeveral(info.get().source().settings().region())
-                        ? Selection.regionsOfWhole(info.get(), storage.artifacts())
-                        : List.of());
+        return source.flatMap(this::frames)
+                .map(FrameRecords.Frames::regions)
+                .or(() -> source.flatMap(this::recorded).map(info -> FrameRecords.regionsOf(info, storage.artifacts())))
+                .or(() -> source.isPresent() && severalRegions ? Optional.empty() : Optional.of(List.of()));
     }
 
     private static boolean areSeveral(String regions) {

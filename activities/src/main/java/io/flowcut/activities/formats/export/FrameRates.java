@@ -47,7 +47,7 @@ record FrameRates(Export export, DatasetImages images) {
     }
 
     private FrameClock clock(LabelledVideo video) {
-        if (!images.reachesStore()) {
+        if (images.source(video).flatMap(images::frames).isEmpty() && !images.reachesStore()) {
             return FrameClock.USUAL;
         }
         try {

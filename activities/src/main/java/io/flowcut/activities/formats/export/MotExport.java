@@ -6,7 +6,6 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
 import io.flowcut.activities.formats.labels.MotLabels;
-import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.LayeredMasks;
 import io.flowcut.activities.output.OutputFolder;
@@ -28,15 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The text files of MOTChallenge and MOTS: {@code VIDEO.txt} with a line for each object in each labelled frame. Frames and pixels count
- * from 1. A class is the number of its line in {@link #NAMES}.
+ * from 1. A class is the number of its line in {@link MotClassNames#FILE}.
  *
  * <p>The seventh column of boxes is a score in a tracker's result, and in ground truth a flag that TrackEval cuts to an integer. No number is
  * both, so these are two formats.
  */
 final class MotExport {
-    /** Not a .txt file, which tools would take for a sequence. */
-    private static final String NAMES = "classes.names";
-
     private static final String ENDING = ".txt";
     private static final String GROUND_TRUTH = "gt.txt";
 
@@ -44,16 +40,13 @@ final class MotExport {
     private static final String SEQUENCE =
             "[Sequence]\nname=%s\nimDir=img1\nimExt=%s\nframeRate=%s\nseqLength=%s\nimWidth=%s\nimHeight=%s\n";
 
-    // The numbers that MOTS has fixed.
-    private static final int CAR = 1;
-    private static final int PEDESTRIAN = 2;
-    private static final int IGNORE = 10;
     private static final long IGNORE_ID = 10_000;
 
     private final Export export;
     private final Rows rows;
     private final LabelledDataset dataset;
     private final Map<Integer, String> categories;
+    private final MotClassNames classNames;
     private final List<String> names;
     private final SortedSet<Integer> used = new TreeSet<>();
     private boolean belowOne;
@@ -68,11 +61,8 @@ final class MotExport {
         this.export = export;
         this.rows = rows;
         dataset = export.dataset();
-        List<String> classes = dataset.categories().stream()
-                .map(VisFile.Category::name)
-                .distinct()
-                .toList();
-        names = rows == Rows.MASKS ? motsNames(classes) : classes;
+        classNames = new MotClassNames(export, rows == Rows.MASKS);
+        names = classNames.process();
         categories = dataset.categoryNames();
     }
 
@@ -129,31 +119,6 @@ final class MotExport {
         return new MotExport(export, Rows.MASKS).write();
     }
 
-    /** Cars and people get their numbers in MOTS. So does a single other class, since TrackEval scores pedestrians alone. */
-    private static List<String> motsNames(List<String> classes) {
-        List<String> others = new ArrayList<>(classes);
-        List<String> names = new ArrayList<>();
-        names.add(CAR - 1, take(others, "car"));
-        names.add(
-                PEDESTRIAN - 1,
-                classes.size() == 1 && !others.isEmpty() ? others.remove(0) : take(others, "pedestrian|person"));
-        names.addAll(others);
-        if (names.size() >= IGNORE) {
-            names.add(IGNORE - 1, "ignore region");
-        }
-        return names;
-    }
-
-    /** Removes the first of some words from the names; where they have none of them, it is the first word. */
-    private static String take(List<String> names, String words) {
-        String name = names.stream()
-                .filter(one -> one.matches("(?i)" + words))
-                .findFirst()
-                .orElse(words.replaceFirst("\\|.*", ""));
-        names.remove(name);
-        return name;
-    }
-
     private long write() {
         export.requireOwnNames(ENDING);
         long objects = export.toFileForEachVideo(ENDING, this::write);
@@ -169,7 +134,7 @@ final class MotExport {
         for (LabelledVideo video : dataset.videos()) {
             String name = video.fileName();
             objects += write(video, folder, name + "/gt/" + GROUND_TRUTH);
-            folder.write(name + "/gt/labels.txt", String.join("\n", names) + "\n");
+            folder.write(name + "/" + MotClassNames.OF_A_SEQUENCE, String.join("\n", names) + "\n");
             String ending = "."
                     + StringUtils.substringAfterLast(
                             images.withTrueEndings(video).get(0), ".");
@@ -206,12 +171,13 @@ final class MotExport {
 
     private void writeNames() {
         boolean folder = !export.isFile(ENDING);
-        boolean named = !dataset.classNames().isEmpty();
+        boolean named =
+                !names.equals(classNames.implied()) || !dataset.classNames().isEmpty();
         if (folder && named) {
-            export.folder().write(NAMES, String.join("\n", names) + "\n");
+            export.folder().write(MotClassNames.FILE, String.join("\n", names) + "\n");
         } else if (folder) {
             // Those of an earlier export would name these tracks.
-            export.folder().delete(NAMES);
+            export.folder().delete(MotClassNames.FILE);
         } else if (named && !used.isEmpty()) {
             export.note(used.stream()
                     .map(number -> number + " is " + names.get(number - 1))
@@ -261,7 +227,9 @@ final class MotExport {
         if (unseen != null) {
             ignored.add(unseen.without(written));
         }
-        return ignored.isEmpty() ? lines.toString() : lines + line(frame, ignoreId, IGNORE, Rle.union(ignored));
+        return ignored.isEmpty()
+                ? lines.toString()
+                : lines + line(frame, ignoreId, MotClassNames.IGNORE, Rle.union(ignored));
     }
 
     private static String line(int frame, long id, int category, Rle mask) {

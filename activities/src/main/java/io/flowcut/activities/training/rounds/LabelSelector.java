@@ -28,7 +28,9 @@ import io.flowcut.workflows.config.RoundsConfig;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoResult;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +42,7 @@ import java.util.stream.IntStream;
 /**
  * Selects the labels of the next round. The training videos are labelled as by {@code flowcut predict}, in the ranges that the user had labelled.
  * The tracks of at least {@code rounds.minConfidence} replace the pseudo-labels, whether these had the object or not. {@link VideoLabels} keeps
- * what people gave.
+ * what people gave, and {@link DeletedTracks} keeps out what they deleted.
  */
 public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsConfig rounds) {
 
@@ -61,7 +63,9 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
 
     /** Selects from every training video that can be read, in the order of the dataset. */
     List<Selection> select(AssembledDataset dataset, StepProgress progress) {
-        Map<String, List<LabelledFrames>> ranges = ranges(dataset);
+        Map<Location, StoredSummary> outputs = outputs(dataset);
+        Map<String, List<LabelledFrames>> ranges = ranges(outputs.values());
+        DeletedTracks deleted = new DeletedTracks(storage.files(), outputs);
         DatasetSide train = dataset.train();
         Map<String, List<Integer>> byVideo = IntStream.range(0, train.size())
                 .boxed()
@@ -76,7 +80,7 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
                 List<Example> present = ComputedList.of(segments, train::get);
                 VideoEvidence evidence = dataset.evidence(video);
                 unreadable
-                        .tryReading(video, () -> select(video, evidence, present, labelled, progress))
+                        .tryReading(video, () -> select(video, evidence, present, labelled, deleted, progress))
                         .ifPresent(selections::add);
                 progress.finished(0);
             }
@@ -84,13 +88,21 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
         return selections;
     }
 
-    /** The frames that the user had labelled, by the digests of the videos. A dataset does not say it, but the label outputs that it names do. */
-    private Map<String, List<LabelledFrames>> ranges(AssembledDataset dataset) {
-        return dataset.labels().stream()
+    /** The label outputs that a dataset names, as far as they are still there. */
+    private Map<Location, StoredSummary> outputs(AssembledDataset dataset) {
+        Map<Location, StoredSummary> outputs = new LinkedHashMap<>();
+        dataset.labels().stream()
                 .filter(StoredSummary::mayBeIn)
                 .map(Location::of)
                 .filter(storage.files()::isFolder)
-                .flatMap(folder -> StoredSummary.find(storage.files(), folder).stream())
+                .forEach(folder ->
+                        StoredSummary.find(storage.files(), folder).ifPresent(run -> outputs.put(folder, run)));
+        return outputs;
+    }
+
+    /** The frames that the user had labelled, by the digests of the videos. A dataset does not say it, but its label outputs do. */
+    private static Map<String, List<LabelledFrames>> ranges(Collection<StoredSummary> outputs) {
+        return outputs.stream()
                 .flatMap(run -> run.videos().stream())
                 .collect(Collectors.groupingBy(
                         StoredSummary.SourceVideo::digest,
@@ -125,6 +137,7 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
             VideoEvidence evidence,
             List<Example> present,
             List<LabelledFrames> ranges,
+            DeletedTracks deleted,
             StepProgress progress) {
         ArtifactStore store = storage.artifacts();
         if (video.annotated()) {
@@ -136,8 +149,10 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
         View view = View.of(predicted.info(), store);
         try (MaskSpill spill = MaskSpill.beside(store, progress);
                 JsonLines writer = new JsonLines(store)) {
-            Map<Boolean, List<Track>> byRefuted = VideoTracks.read(store, predicted, spill).tracks().stream()
-                    .collect(Collectors.partitioningBy(track -> isRefuted(track, evidence)));
+            List<Track> undeleted = deleted.without(
+                    video, VideoTracks.read(store, predicted, spill).tracks());
+            Map<Boolean, List<Track>> byRefuted =
+                    undeleted.stream().collect(Collectors.partitioningBy(track -> isRefuted(track, evidence)));
             List<Track> confident = byRefuted.getOrDefault(false, List.of()).stream()
                     .filter(track -> track.score() >= rounds.minConfidence())
                     .toList();
@@ -152,11 +167,11 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
             Consumer<Segment> offer = pair -> labels.offer(pair.frames(), pair.objects());
             SegmentBuilder.build(tracks, view, predicted.shots(), MatchingConfig.DEFAULT, offer);
             labels.finish(IntStream.range(0, view.frames()).map(view::place));
-            int unsure = predicted.trackCount() - confident.size();
+            int unsure = undeleted.size() - confident.size();
             long refuted = masks(byRefuted.getOrDefault(true, List.of()));
             VideoEvidence.Counts counts = new VideoEvidence.Counts(
                     masks(confident),
-                    predicted.maskCount() - masks(confident) - refuted,
+                    masks(undeleted) - masks(confident) - refuted,
                     refuted,
                     evidence.counts().heldBack());
             return new Selection(video, writer.commit(), writer.count(), confident.size(), unsure, counts);

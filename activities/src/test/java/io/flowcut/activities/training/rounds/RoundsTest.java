@@ -19,6 +19,7 @@ import io.flowcut.activities.models.trained.TrainingVideos;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Segment.SegmentObject;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
@@ -335,6 +336,17 @@ class RoundsTest {
         assertThat(unsure.written()).isFalse();
         assertThat(unsure.unsure()).isEqualTo(4);
         assertThat(folder.resolve("next")).doesNotExist();
+    }
+
+    @Test
+    void aTrackThatAPersonDeletedDoesNotComeBack() throws IOException {
+        label(Map.of("negatives", List.of(new TrackMask(2, box(1, 2), 1))), red(0, 1, 0.9), red(4, 5, 0.9));
+
+        next("dataset", 0.5, "next");
+        next("next", 0.5, "third");
+
+        assertThat(frames("next").values()).hasSize(FRAMES).containsOnly("red");
+        assertThat(frames("third").values()).hasSize(FRAMES).containsOnly("red");
     }
 
     @Test
