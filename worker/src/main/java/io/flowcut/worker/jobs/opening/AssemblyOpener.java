@@ -33,7 +33,6 @@ public record AssemblyOpener(AssembleRequest asked) {
             DESCRIPTION,
             "train.json",
             "val.json",
-            "test.json",
             VIDEOS,
             "statistics.json",
             "README.md",
