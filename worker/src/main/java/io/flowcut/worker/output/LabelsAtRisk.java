@@ -28,10 +28,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the labels and the files that a labelling job would destroy in its output folder, and puts them before the {@link OverwriteGuard}. */
@@ -74,7 +76,9 @@ public final class LabelsAtRisk {
 
     /** Refuses the commit of such a job if the output has gained videos since the job was opened, as it may have before a workflow was reset. */
     static void checkCommit(Storage storage, Location folder, OutputSnapshot base, Iterable<VideoResult> next) {
-        Set<String> removed = base.idsInTheFiles();
+        Set<String> removed = base.videos().stream()
+                .map(OutputSnapshot.Listed::videoId)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
         next.forEach(video -> removed.remove(video.videoId()));
         new OverwriteGuard(storage.files(), folder, /* replace= */ false).requireKept(() -> removal(removed));
     }
