@@ -138,7 +138,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
 
     private VideoPredictor predictor(Path model, ModelRuntime runtime) {
         PredictionConfig defaults = PredictionConfig.DEFAULT;
-        PredictionConfig prediction = new PredictionConfig(model.toString(), defaults.batch(), defaults.minScore());
+        PredictionConfig prediction = new PredictionConfig(model.toString(), defaults.batch(), defaults.minScore(), 0);
         return new VideoPredictor(host, networks(runtime), new VideoProber(storage), prediction);
     }
 

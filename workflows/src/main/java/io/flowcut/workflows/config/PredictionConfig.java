@@ -30,11 +30,7 @@ public record PredictionConfig(
         @Added
         double rate)
         implements Strict {
-    public static final PredictionConfig DEFAULT = new PredictionConfig("", 1, 0.3);
-
-    public PredictionConfig(String model, int batch, double minScore) {
-        this(model, batch, minScore, 0);
-    }
+    public static final PredictionConfig DEFAULT = new PredictionConfig("", 1, 0.3, 0);
 
     /** Whether a trained model finds the objects. */
     public boolean named() {

@@ -45,10 +45,5 @@ public record RoundsConfig(
         @Added
         int sample)
         implements Strict {
-    public static final RoundsConfig DEFAULT = new RoundsConfig(1, 0.5, 0.3);
-
-    /** Without a check and without a sample. */
-    public RoundsConfig(int count, double minConfidence, double minAgreement) {
-        this(count, minConfidence, minAgreement, 0, /* mirroredCopy= */ false, 0);
-    }
+    public static final RoundsConfig DEFAULT = new RoundsConfig(1, 0.5, 0.3, 0, /* mirroredCopy= */ false, 0);
 }

@@ -190,7 +190,7 @@ public final class LabellingWorkers {
 
     /** The same, with a trained model. */
     public static PipelineConfig predicting(PipelineConfig c) {
-        PredictionConfig model = new PredictionConfig("/models/m", 1, 0.3);
+        PredictionConfig model = new PredictionConfig("/models/m", 1, 0.3, 0);
         return new PipelineConfig(
                 c.chunk(),
                 c.flow(),

@@ -105,7 +105,10 @@ class TrainingWorkflowTest {
                 d.lossPoints(),
                 0);
         TrainingConfig config = new TrainingConfig(
-                NetworkConfig.DEFAULT, loop, AugmentationConfig.DEFAULT, new RoundsConfig(rounds, 0.5, 0.3));
+                NetworkConfig.DEFAULT,
+                loop,
+                AugmentationConfig.DEFAULT,
+                new RoundsConfig(rounds, 0.5, 0.3, 0, /* mirroredCopy= */ false, 0));
         return new TrainingRequest(
                 "t",
                 "file:/data/",

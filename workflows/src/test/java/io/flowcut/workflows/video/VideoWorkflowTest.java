@@ -327,7 +327,7 @@ class VideoWorkflowTest {
                 d.ncut(),
                 d.crf(),
                 d.matching(),
-                new PredictionConfig(trained, 1, 0.3),
+                new PredictionConfig(trained, 1, 0.3, 0),
                 d.dataset(),
                 new OutlineConfig(masks, /* fullQuality= */ false),
                 d.footage(),

@@ -55,7 +55,7 @@ public final class PredictStep<I> implements FrameStep<I> {
                 .input(video.digest())
                 .frames(chunk)
                 .input(model)
-                .config(new PredictionConfig("", 1, config.minScore()));
+                .config(new PredictionConfig("", 1, config.minScore(), 0));
     }
 
     @Override

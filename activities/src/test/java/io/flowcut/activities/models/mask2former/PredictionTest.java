@@ -70,7 +70,7 @@ class PredictionTest {
         Path files = Files.createDirectories(folder.resolve("model"));
         Files.writeString(files.resolve("model.json"), "{}");
         Files.writeString(files.resolve("model.safetensors"), "weights");
-        config = new PredictionConfig(files.toString(), 3, 0.3);
+        config = new PredictionConfig(files.toString(), 3, 0.3, 0);
     }
 
     private ModelRuntime runtime() {

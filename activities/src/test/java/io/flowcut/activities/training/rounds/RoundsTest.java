@@ -92,11 +92,12 @@ class RoundsTest {
     /** Writes the dataset that follows the one in the folder {@code from}. */
     private RoundDataset next(String from, double minConfidence, String output) {
         PredictionConfig prediction =
-                new PredictionConfig(folder.resolve("model").toString(), 2, LEAST);
+                new PredictionConfig(folder.resolve("model").toString(), 2, LEAST, 0);
         LabelSelector selector = new LabelSelector(
                 Predictors.of(runtime, architectures, storage, prediction),
                 storage,
-                new RoundsConfig(2, minConfidence, RoundsConfig.DEFAULT.minAgreement()));
+                new RoundsConfig(
+                        2, minConfidence, RoundsConfig.DEFAULT.minAgreement(), 0, /* mirroredCopy= */ false, 0));
         OutputFolder target =
                 new OutputFolder(storage.files(), folder.resolve(output).toUri().toString());
         try (AssembledDataset dataset =
@@ -206,7 +207,7 @@ class RoundsTest {
                                 runtime,
                                 architectures,
                                 storage,
-                                new PredictionConfig(folder.resolve("model").toString(), 1, LEAST)));
+                                new PredictionConfig(folder.resolve("model").toString(), 1, LEAST, 0)));
     }
 
     @Test

@@ -121,7 +121,7 @@ class SoloTrainingTest {
                     .model();
             LabelledVideos videos = new LabelledVideos(storage);
             VideoPredictor predictor =
-                    Predictors.of(runtime, Architectures.TRAINABLE, storage, new PredictionConfig(trained, 3, 0.3));
+                    Predictors.of(runtime, Architectures.TRAINABLE, storage, new PredictionConfig(trained, 3, 0.3, 0));
             List<Track> tracks = VideoTracks.read(
                             storage.artifacts(),
                             predictor.process(videos.info(dataset.videos().get("video1")), frames -> {}))
