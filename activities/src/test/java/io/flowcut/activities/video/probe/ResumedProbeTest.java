@@ -62,10 +62,10 @@ class ResumedProbeTest {
                 throw new IllegalStateException("the worker is lost");
             }
         };
-        assertThatThrownBy(() -> prober.probe(source, stopping)).hasMessage("the worker is lost");
+        assertThatThrownBy(() -> prober.probe(source, withoutListing(stopping))).hasMessage("the worker is lost");
 
         List<Integer> reported = new ArrayList<>();
-        VideoInfo resumed = prober.probe(source, reported::add);
+        VideoInfo resumed = prober.probe(source, withoutListing(reported::add));
 
         VideoInfo undisturbed = prober().probe(source);
         assertThat(undisturbed.frames()).isEqualTo(FRAMES);
@@ -75,6 +75,21 @@ class ResumedProbeTest {
         assertThat(reported.stream().filter(frames -> frames == Survey.SECTION / 2))
                 .as("passes over the first section")
                 .hasSize(2 - stoppedInPass);
+    }
+
+    /** Reports the frames that are decoded, and not the packets that are only listed. */
+    private static StepProgress withoutListing(StepProgress decoded) {
+        return new StepProgress() {
+            @Override
+            public void finished(int frames) {
+                decoded.finished(frames);
+            }
+
+            @Override
+            public StepProgress tally(String what) {
+                return StepProgress.UNSHOWN;
+            }
+        };
     }
 
     /** Noise keeps the file large enough to be divided. */
