@@ -1,13 +1,18 @@
 package io.flowcut.activities.assembly;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.StoredSummary;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.activities.video.probe.MissingVideos;
 import io.flowcut.activities.video.probe.MovedVideos;
+import io.flowcut.activities.video.probe.VideoContent;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,8 +34,10 @@ final class ExpiredVideos {
     private final List<String> warnings = new ArrayList<>();
 
     /** @param labels the label outputs and annotated datasets that the videos come from */
-    ExpiredVideos(FileSystem files, List<Location> labels, List<IndexedVideo> videos, StepProgress progress) {
-        labels.forEach(folder -> findReplaced(files, folder));
+    ExpiredVideos(Storage storage, List<Location> labels, List<IndexedVideo> videos, StepProgress progress) {
+        FileSystem files = storage.files();
+        List<SourceVideo> sharingAPath = new ArrayList<>();
+        labels.forEach(folder -> sharingAPath.addAll(findReplaced(files, folder)));
         // The images of an annotated dataset have just been read.
         List<String> uris = videos.stream()
                 .filter(video -> !video.annotated())
@@ -38,6 +45,9 @@ final class ExpiredVideos {
                 .toList();
         try {
             gone.addAll(MissingVideos.among(files, uris));
+            sharingAPath.stream()
+                    .filter(video -> !gone.contains(video.uri()) && !isStillThere(video, storage))
+                    .forEach(video -> replaced.add(new Recorded(video.uri(), video.digest())));
         } catch (FlowCutException e) {
             VideoSamples.rethrowUnlessLasting(e, progress);
             warnings.add("expired videos are not left out, since they cannot be looked for: " + e.getMessage());
@@ -51,17 +61,35 @@ final class ExpiredVideos {
         }
     }
 
-    private void findReplaced(FileSystem files, Location folder) {
+    /** Returns the videos that were labelled at the same path as another one. The age of a file does not tell which of these it is. */
+    private List<SourceVideo> findReplaced(FileSystem files, Location folder) {
         // An annotated dataset may be a single file.
         Optional<StoredSummary> run = files.isFolder(folder) ? StoredSummary.find(files, folder) : Optional.empty();
-        if (run.isPresent()) {
-            MovedVideos places = StoredSummary.places(files, folder);
-            run.get().videos().stream()
-                    .filter(video -> places.findsAnother(
-                            video.uri(), video.digest(), video.footage().fingerprint()))
-                    .map(video -> new Recorded(places.find(video.uri(), video.digest()), video.digest()))
-                    .forEach(replaced::add);
+        if (run.isEmpty()) {
+            return List.of();
         }
+        List<SourceVideo> videos = run.get().videos();
+        MovedVideos places = StoredSummary.places(files, folder);
+        videos.stream()
+                .filter(video -> places.findsAnother(
+                        video.uri(), video.digest(), video.footage().fingerprint()))
+                .map(video -> new Recorded(places.find(video.uri(), video.digest()), video.digest()))
+                .forEach(replaced::add);
+        SetMultimap<String, String> digests = HashMultimap.create();
+        videos.forEach(video -> digests.put(video.uri(), video.digest()));
+        return videos.stream()
+                .filter(video -> digests.get(video.uri()).size() > 1)
+                .toList();
+    }
+
+    private static boolean isStillThere(SourceVideo video, Storage storage) {
+        String fingerprint = video.footage().fingerprint();
+        // The digest also tells the channel or the series of a folder.
+        boolean byDigest = fingerprint.isEmpty() || storage.files().isFolder(Location.of(video.uri()));
+        return VideoContent.hasFrames(storage, video.uri(), fingerprint)
+                || (byDigest
+                        && VideoContent.among(storage, video.uri(), Set.of(video.digest()))
+                                .isPresent());
     }
 
     boolean contains(IndexedVideo video) {

@@ -36,6 +36,9 @@ final class Reviews {
     /** By the SHA-256 of a video, from its first to its last labelled frame in any output. */
     private final Map<String, FrameRange> labelled = new HashMap<>();
 
+    /** By the SHA-256 of a video. */
+    private final Map<String, String> fingerprints = new HashMap<>();
+
     private boolean corrected;
 
     Reviews(FileSystem files, List<SegmentSelection> selections) {
@@ -48,6 +51,9 @@ final class Reviews {
                     run.videos()
                             .forEach(video -> labelled.merge(
                                     video.digest(), video.coverage().span(), FrameRanges::around));
+                    run.videos()
+                            .forEach(video -> fingerprints.putIfAbsent(
+                                    video.digest(), video.footage().fingerprint()));
                     Optional.ofNullable(run.estimate()).ifPresent(one -> estimates.put(selection.labels(), one));
                     run.videos().stream()
                             .filter(video -> !video.complete().isEmpty())
@@ -96,6 +102,11 @@ final class Reviews {
     /** From the first to the last labelled frame of a video's content. */
     FrameRange labelled(DatasetVideos.IndexedVideo video) {
         return labelled.getOrDefault(video.digest(), new FrameRange(0, video.frames()));
+    }
+
+    /** Recognises the frames of a video in a file that was remuxed or has grown; empty where none was recorded. */
+    String fingerprint(DatasetVideos.IndexedVideo video) {
+        return fingerprints.getOrDefault(video.digest(), "");
     }
 
     /** Whether people corrected or accepted any of the labels. */

@@ -74,7 +74,7 @@ record TrainingDataset(Storage storage) {
             warnings.addAll(selection.warnings());
         }
         ExpiredVideos expired = new ExpiredVideos(
-                storage.files(),
+                storage,
                 request.selections().stream()
                         .map(selection -> Location.of(selection.labels()))
                         .toList(),
@@ -252,6 +252,9 @@ record TrainingDataset(Storage storage) {
                 line.put("uri", known.uri());
                 line.put("split", name);
                 line.put("sha256", known.digest());
+                if (!reviews.fingerprint(known).isEmpty()) {
+                    line.put("fingerprint", reviews.fingerprint(known));
+                }
                 line.put("length", known.frames());
                 line.put("width", known.width());
                 line.put("height", known.height());

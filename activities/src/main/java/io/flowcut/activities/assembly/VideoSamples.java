@@ -45,20 +45,27 @@ final class VideoSamples {
         return new Split.Reader() {
             @Override
             public Optional<FrameSample> sample() {
-                return read(() -> FrameSample.of(storage, video.uri(), video.digest(), progress));
+                return read(() ->
+                        FrameSample.of(storage, video.uri(), video.digest(), reviews.fingerprint(video), progress));
             }
 
             @Override
             public Optional<VideoEnds> ends() {
                 return video.annotated()
                         ? Optional.empty()
-                        : read(() -> VideoEnds.of(storage, video.uri(), video.digest(), progress));
+                        : read(() -> VideoEnds.of(
+                                storage, video.uri(), video.digest(), reviews.fingerprint(video), progress));
             }
 
             @Override
             public Optional<Thumbnails> thumbnails() {
-                return read(
-                        () -> Thumbnails.of(storage, video.uri(), video.digest(), reviews.labelled(video), progress));
+                return read(() -> Thumbnails.of(
+                        storage,
+                        video.uri(),
+                        video.digest(),
+                        reviews.fingerprint(video),
+                        reviews.labelled(video),
+                        progress));
             }
 
             @Override

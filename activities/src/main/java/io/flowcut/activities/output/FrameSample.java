@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.video.FrameChecksums;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.VideoProber;
@@ -46,9 +47,10 @@ public record FrameSample(byte[] levels) {
     }
 
     /** That of a labelled video, which the store remembers. Empty where the video is gone, has changed, or may not be read. */
-    public static Optional<FrameSample> of(Storage storage, String uri, String digest, StepProgress progress) {
+    public static Optional<FrameSample> of(
+            Storage storage, String uri, String digest, String fingerprint, StepProgress progress) {
         return remembered(storage, StepKey.of("frame sample", VERSION).input(digest), FrameSample.class, () -> {
-            VideoInfo video = listed(storage, uri, digest, progress);
+            VideoInfo video = listed(storage, uri, digest, fingerprint, progress);
             try (FrameSource frames = VideoIndex.open(video, storage)) {
                 return of(video.frames(), frames::read);
             }
@@ -75,12 +77,12 @@ public record FrameSample(byte[] levels) {
         }
     }
 
-    static VideoInfo listed(Storage storage, String uri, String digest, StepProgress progress) {
+    static VideoInfo listed(Storage storage, String uri, String digest, String fingerprint, StepProgress progress) {
         // With a range, the probe lists the other frames without decoding them.
         VideoSource source = new VideoSource("sample", uri, Optional.empty()).with(FootageConfig.DEFAULT.between(0, 1));
         VideoProber prober = new VideoProber(storage);
         VideoInfo video = prober.probe(prober.asLabelled(source, digest), progress);
-        if (!video.digest().equals(digest)) {
+        if (!video.digest().equals(digest) && !FrameChecksums.areIn(fingerprint, video, storage.artifacts())) {
             throw FlowCutException.badInput(uri, "not the video that was labelled");
         }
         return video;

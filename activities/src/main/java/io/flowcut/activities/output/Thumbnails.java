@@ -63,13 +63,14 @@ public final class Thumbnails {
 
     /** Those of a labelled video, which the store remembers. Empty where the video is gone, has changed, or may not be read. */
     public static Optional<Thumbnails> of(
-            Storage storage, String uri, String digest, FrameRange range, StepProgress progress) {
+            Storage storage, String uri, String digest, String fingerprint, FrameRange range, StepProgress progress) {
         ArtifactStore store = storage.artifacts();
         StepKey name = StepKey.of("thumbnails", VERSION).input(digest);
         List<String> keys = IntStream.rangeClosed(0, (range.size() - 1) / PAGE_FRAMES)
                 .mapToObj(page -> name.frames(frames(range, page)).hex())
                 .toList();
-        Supplier<VideoInfo> video = Suppliers.memoize(() -> FrameSample.listed(storage, uri, digest, progress))::get;
+        Supplier<VideoInfo> video =
+                Suppliers.memoize(() -> FrameSample.listed(storage, uri, digest, fingerprint, progress))::get;
         return FrameSample.ifReadable(() -> {
             Format format =
                     StoredJson.computeIfAbsent(store, name.hex(), Format.class, () -> format(video.get(), store));

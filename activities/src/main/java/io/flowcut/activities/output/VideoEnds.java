@@ -51,10 +51,11 @@ public record VideoEnds(List<byte[]> head, List<byte[]> tail) {
         return new VideoEnds(from.apply(0), from.apply(frames - length));
     }
 
-    /** Those of a labelled video, as {@link FrameSample#of(Storage, String, String, StepProgress)} gives its sample. */
-    public static Optional<VideoEnds> of(Storage storage, String uri, String digest, StepProgress progress) {
+    /** Those of a labelled video, as {@link FrameSample#of(Storage, String, String, String, StepProgress)} gives its sample. */
+    public static Optional<VideoEnds> of(
+            Storage storage, String uri, String digest, String fingerprint, StepProgress progress) {
         return FrameSample.remembered(storage, StepKey.of("video ends", VERSION).input(digest), VideoEnds.class, () -> {
-            VideoInfo video = FrameSample.listed(storage, uri, digest, progress);
+            VideoInfo video = FrameSample.listed(storage, uri, digest, fingerprint, progress);
             double rate = FrameClock.of(video, storage.artifacts())
                     .rate(video.frames())
                     .orElse(VideoIndex.USUAL_RATE);

@@ -6,13 +6,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Lists;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.training.input.AssembledDataset;
+import io.flowcut.activities.training.input.LabelledVideos;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.arena.ArenaFile;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.endtoend.CameraClips;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -85,6 +91,32 @@ class VideoIdentityTest extends CommandTest {
         assertThat(out.toString()).contains("added 0 videos, replaced 0 and kept 3");
         assertThat(videos()).isEqualTo(Map.of("cam", "cam.mp4 30", "cam-2", "cam.mp4 31", "cam-3", "cam.mp4 32"));
         assertThat(videosWithACar()).containsExactly("cam");
+        succeed("dataset", "assemble", path("out"), "--out", path("dataset"));
+        assertThat(folder.resolve("dataset/videos.jsonl"))
+                .content()
+                .contains("cam-3")
+                .doesNotContain("cam-2");
+    }
+
+    @Test
+    void exportsAndDatasetsReadAFileThatHasGrownInAnotherContainerSinceItWasLabelled() throws Exception {
+        Path file = clip("pen.mp4", 0, FRAMES);
+        labelled("videos");
+        succeed("dataset", "assemble", path("out"), "--out", path("earlier"));
+
+        Files.move(clip("pen.mkv", 0, FRAMES + 5), file, StandardCopyOption.REPLACE_EXISTING);
+
+        succeed("export", path("out"), "--format", "yolo", "--out", path("yolo"));
+        succeed("dataset", "assemble", path("out"), "--out", path("dataset"));
+        drawACar("pen");
+        assertThat(out + "" + err).doesNotContain("not the video", "have changed");
+        assertThat(folder.resolve("out/report.html")).content().doesNotContain("are shown in grey");
+        try (Storage storage = new Storage(FlowCutConfig.DEFAULT.storage().options(path("store")));
+                AssembledDataset dataset = AssembledDataset.open(path("earlier"), storage);
+                FrameSource frames = new LabelledVideos(storage)
+                        .frames(dataset.videos().values().iterator().next())) {
+            assertThat(frames.read(FRAMES - 1).width()).isEqualTo(96);
+        }
     }
 
     @Test

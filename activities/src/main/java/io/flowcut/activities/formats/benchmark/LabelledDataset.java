@@ -147,8 +147,8 @@ public interface LabelledDataset {
         return false;
     }
 
-    /** The file or folder that a video's frames come from, with its digest. */
-    record Recording(String uri, String digest) {}
+    /** The file or folder that a video's frames come from, with its digest and the fingerprint of its frames, which may be empty. */
+    record Recording(String uri, String digest, String fingerprint) {}
 
     /** Empty unless the dataset itself knows the place of a video. */
     default Optional<Recording> recording(LabelledVideo video) {

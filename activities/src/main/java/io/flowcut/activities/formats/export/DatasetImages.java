@@ -32,6 +32,7 @@ import io.flowcut.activities.output.Thumbnails;
 import io.flowcut.activities.output.VideoEnds;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.activities.video.FolderFrames;
+import io.flowcut.activities.video.FrameChecksums;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.ReleasedReading;
 import io.flowcut.activities.video.VideoIndex;
@@ -289,27 +290,31 @@ public final class DatasetImages {
     /** Empty for images beside a dataset's labels. */
     Optional<Recording> recording(LabelledVideo video) {
         return source(video)
-                .map(source -> new Recording(source.uri(), source.digest()))
+                .map(source -> new Recording(
+                        source.uri(), source.digest(), source.footage().fingerprint()))
                 .or(() -> dataset.recording(video));
     }
 
     Optional<FrameSample> sample(LabelledVideo video) {
         return recording(video)
-                .map(source -> FrameSample.of(storage, source.uri(), source.digest(), StepProgress.UNSHOWN))
+                .map(source -> FrameSample.of(
+                        storage, source.uri(), source.digest(), source.fingerprint(), StepProgress.UNSHOWN))
                 .orElseGet(() -> dataset.image(video, 0)
                         .map(any -> FrameSample.of(video.frames(), frame -> decoded(file(video, frame)))));
     }
 
     Optional<VideoEnds> ends(LabelledVideo video) {
         return recording(video)
-                .flatMap(source -> VideoEnds.of(storage, source.uri(), source.digest(), StepProgress.UNSHOWN));
+                .flatMap(source -> VideoEnds.of(
+                        storage, source.uri(), source.digest(), source.fingerprint(), StepProgress.UNSHOWN));
     }
 
     Optional<Thumbnails> thumbnails(LabelledVideo video, FrameRange range) {
         Thumbnails.Format format =
                 new Thumbnails.Format(new FrameSize(video.width(), video.height()), VideoIndex.USUAL_RATE);
         return recording(video)
-                .map(source -> Thumbnails.of(storage, source.uri(), source.digest(), range, StepProgress.UNSHOWN))
+                .map(source -> Thumbnails.of(
+                        storage, source.uri(), source.digest(), source.fingerprint(), range, StepProgress.UNSHOWN))
                 .orElseGet(() -> dataset.image(video, 0)
                         .map(any -> Thumbnails.of(
                                 new FrameRange(0, video.frames()), format, frame -> decoded(file(video, frame)))));
@@ -340,6 +345,9 @@ public final class DatasetImages {
                 new VideoSource(source.videoId(), source.uri(), Optional.empty()).with(settings(source)),
                 source.digest()));
         return ReleasedReading.of(now, source.digest(), source.width(), source.height(), storage.artifacts())
+                .or(() -> Optional.of(now)
+                        .filter(file ->
+                                FrameChecksums.areIn(source.footage().fingerprint(), file, storage.artifacts())))
                 .orElseThrow(
                         () -> badInput(source.uri(), "not the video that was labelled: its content changed since"));
     }

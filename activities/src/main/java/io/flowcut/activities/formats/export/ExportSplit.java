@@ -92,7 +92,7 @@ final class ExportSplit {
     private static Recording folderOf(LabelledDataset dataset, LabelledVideo video) {
         String first = dataset.frameNames(video).get(0);
         String folder = first.contains("/") ? first.substring(0, first.lastIndexOf('/')) : "/" + video.name();
-        return new Recording(folder, folder);
+        return new Recording(folder, folder, "");
     }
 
     /** @param ofSameContent the video itself, and its other ranges, regions or segments */

@@ -212,6 +212,7 @@ public final class AssembledDataset implements AutoCloseable {
      *
      * @param uri where its frames lie now: a folder, a video file or an image, on a disk or in S3
      * @param split {@code train} or {@code val}
+     * @param fingerprint recognises its frames in a file that was remuxed or has grown; may be empty
      * @param range the frames that are in this split; all unless the video was divided by time
      * @param ignored the pixels that were not looked at, and are no background; null where there are none
      * @param annotated whether all its labels come from an annotated dataset
@@ -225,6 +226,7 @@ public final class AssembledDataset implements AutoCloseable {
             @JsonProperty(required = true) String uri,
             @JsonProperty(required = true) String split,
             @JsonProperty(value = "sha256", required = true) String digest,
+            String fingerprint,
             @JsonProperty(value = "length", required = true) int frames,
             @JsonProperty(required = true) int width,
             @JsonProperty(required = true) int height,
@@ -237,6 +239,7 @@ public final class AssembledDataset implements AutoCloseable {
         public DatasetVideo {
             // JSON has them only where there are some.
             complete = complete == null ? List.of() : complete;
+            fingerprint = fingerprint == null ? "" : fingerprint;
             negatives = negatives == null ? List.of() : negatives;
             range = range == null ? new FrameRange(0, Math.max(1, frames)) : range;
         }
@@ -251,7 +254,19 @@ public final class AssembledDataset implements AutoCloseable {
 
         private DatasetVideo at(String place) {
             return new DatasetVideo(
-                    name, place, split, digest, frames, width, height, range, ignored, annotated, complete, negatives);
+                    name,
+                    place,
+                    split,
+                    digest,
+                    fingerprint,
+                    frames,
+                    width,
+                    height,
+                    range,
+                    ignored,
+                    annotated,
+                    complete,
+                    negatives);
         }
     }
 }

@@ -218,7 +218,8 @@ public final class AssembledLabels implements LabelledDataset {
 
     @Override
     public Optional<Recording> recording(LabelledVideo video) {
-        return Optional.of(new Recording(source(video).uri(), source(video).digest()));
+        return Optional.of(new Recording(
+                source(video).uri(), source(video).digest(), source(video).fingerprint()));
     }
 
     @Override

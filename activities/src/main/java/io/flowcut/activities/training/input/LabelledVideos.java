@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.label.PartProbes;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
+import io.flowcut.activities.video.FrameChecksums;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.ReleasedReading;
 import io.flowcut.activities.video.StillImage;
@@ -37,6 +38,8 @@ public record LabelledVideos(Storage storage) {
         }
         VideoInfo info = new VideoProber(storage).probe(source(video));
         return ReleasedReading.of(info, video.digest(), video.width(), video.height(), storage.artifacts())
+                .or(() -> Optional.of(info)
+                        .filter(file -> FrameChecksums.areIn(video.fingerprint(), file, storage.artifacts())))
                 .orElseThrow(() -> changed(video));
     }
 
