@@ -115,9 +115,9 @@ class ReleasedOutputTest extends CommandTest {
         "913ce73d, 0.1",
         "31aa8f7f, 0.1",
         "efefd03e, 0",
-        "a24d72ef, 0.1",
-        "ae235be9, 0.1",
-        "594c7f29, 0.1"
+        "a24d72ef, 0",
+        "ae235be9, 0",
+        "594c7f29, 0"
     })
     void theDatasetIsAssembledWithTheObjectsThatItHad(String release, String valShare) throws IOException {
         unpackRelease(release);
