@@ -85,6 +85,11 @@ final class DatasetVideos {
             return range.first() <= frame && frame < range.end();
         }
 
+        /** Whether it is the validation part of a video that has a training part too. */
+        boolean isEndOfAnother() {
+            return !name.equals(folder);
+        }
+
         boolean isWhole() {
             return range.size() == video().frames();
         }

@@ -53,9 +53,9 @@ final class EvidenceWriter {
         }
         List<VideoEvidence.Frame> frames =
                 all.frames().stream().filter(one -> part.has(one.frame())).toList();
-        return part.name().equals(part.folder())
-                ? new VideoEvidence(all.video(), all.counts(), frames, all.heldBack())
-                : new VideoEvidence(all.video(), VideoEvidence.Counts.NONE, frames, List.of());
+        return part.isEndOfAnother()
+                ? new VideoEvidence(all.video(), VideoEvidence.Counts.NONE, frames, List.of())
+                : new VideoEvidence(all.video(), all.counts(), frames, all.heldBack());
     }
 
     boolean isEmpty() {

@@ -3,6 +3,7 @@ package io.flowcut.activities.assembly;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.base.step.StepProgress;
@@ -142,8 +143,11 @@ record TrainingDataset(Storage storage) {
             dropped = dropped.plus(
                     val.writeSegments(segments, new DigestOutputStream(valFile.stream(), content), progress));
             try (OutputStream out = new DigestOutputStream(list.stream(), content)) {
-                train.writeVideos(reviews, out);
-                val.writeVideos(reviews, out);
+                Map<String, DatasetVideo> ends = videos.stream()
+                        .filter(DatasetVideo::isEndOfAnother)
+                        .collect(Collectors.toMap(DatasetVideo::folder, video -> video));
+                train.writeVideos(reviews, ends, out);
+                val.writeVideos(reviews, Map.of(), out);
             }
             evidence.write(videos, segments, new DigestOutputStream(evidenceFile.stream(), content), progress);
             // It goes first and comes last: what lies beside it belongs to it.
@@ -243,9 +247,13 @@ record TrainingDataset(Storage storage) {
             return dropped;
         }
 
-        /** The videos, a line each; the file can be given to {@code flowcut label} as a manifest. */
-        void writeVideos(Reviews reviews, OutputStream out) throws IOException {
-            for (DatasetVideo video : videos) {
+        /**
+         * The videos, a line each; the file can be given to {@code flowcut label} as a manifest. So a video that is split by time has one line too.
+         *
+         * @param ends the validation parts of such videos, by the names of their training parts
+         */
+        void writeVideos(Reviews reviews, Map<String, DatasetVideo> ends, OutputStream out) throws IOException {
+            for (DatasetVideo video : Iterables.filter(videos, one -> !one.isEndOfAnother())) {
                 IndexedVideo known = video.video();
                 Map<String, Object> line = new LinkedHashMap<>();
                 line.put("video_id", video.name());
@@ -270,6 +278,20 @@ record TrainingDataset(Storage storage) {
                 }
                 if (!reviews.negatives(video).isEmpty()) {
                     line.put("negatives", reviews.negatives(video));
+                }
+                DatasetVideo end = ends.get(video.name());
+                if (end != null) {
+                    line.put(
+                            "validation",
+                            ImmutableMap.of(
+                                    "video_id",
+                                    end.name(),
+                                    "range",
+                                    end.range(),
+                                    "complete",
+                                    reviews.complete(end),
+                                    "negatives",
+                                    reviews.negatives(end)));
                 }
                 out.write(Json.line(line));
             }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.base.storage.Json;
@@ -103,13 +104,26 @@ public final class AssembledDataset implements AutoCloseable {
         try (var lines = new BufferedReader(new InputStreamReader(file.open(), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 number++;
-                DatasetVideo video = Json.COMPACT.readValue(line, DatasetVideo.class);
-                videos.put(video.name(), video.at(places.find(video.uri(), video.digest())));
+                for (DatasetVideo video : parts(line)) {
+                    videos.put(video.name(), video.at(places.find(video.uri(), video.digest())));
+                }
             }
         } catch (IOException e) {
             throw badInput(file + ":" + Math.max(1, number), "not a video of a dataset: " + cause(e));
         }
         return Collections.unmodifiableMap(videos);
+    }
+
+    /** A video that is split by time counts as two. Its key {@code validation} has what differs in the second. */
+    private static List<DatasetVideo> parts(String line) throws IOException {
+        DatasetVideo video = Json.COMPACT.readValue(line, DatasetVideo.class);
+        if (video.range().size() < video.frames()
+                && Json.COMPACT.readTree(line) instanceof ObjectNode keys
+                && keys.get("validation") instanceof ObjectNode end) {
+            keys.put("split", "val").setAll(end);
+            return List.of(video, Json.COMPACT.treeToValue(keys, DatasetVideo.class));
+        }
+        return List.of(video);
     }
 
     private static String cause(IOException e) {
