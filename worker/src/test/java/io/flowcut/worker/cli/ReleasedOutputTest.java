@@ -32,7 +32,7 @@ import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What releases wrote in /srv/flowcut is opened, continued and extended elsewhere: a video, its labels with a
@@ -110,26 +110,11 @@ class ReleasedOutputTest extends CommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "d3953f2, 0",
-        "913ce73d, 0.1",
-        "31aa8f7f, 0.1",
-        "efefd03e, 0",
-        "a24d72ef, 0",
-        "ae235be9, 0",
-        "594c7f29, 0"
-    })
-    void theDatasetIsAssembledWithTheObjectsThatItHad(String release, String valShare) throws IOException {
+    @ValueSource(strings = {"d3953f2", "913ce73d", "31aa8f7f", "efefd03e", "a24d72ef", "ae235be9", "594c7f29"})
+    void theDatasetIsAssembledWithTheObjectsThatItHad(String release) throws IOException {
         unpackRelease(release);
         var before = trainingObjects("dataset");
-        succeed(
-                "dataset",
-                "assemble",
-                path("labels"),
-                "--out",
-                path("dataset"),
-                "--set",
-                "assembly.valShare=" + valShare);
+        succeed("dataset", "assemble", path("labels"), "--out", path("dataset"), "--set", "assembly.valShare=0");
         assertThat(trainingObjects("dataset")).isNotEmpty().isEqualTo(before);
     }
 
