@@ -91,15 +91,16 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
                         .map(same -> new LabelSorter.Copy(
                                 tracksOfCopy.orElseThrow().of(id, progress).tracks(),
                                 same.coverage().frames()));
+                AssemblyConfig ofVideo = run.labelledBy(video).hasDetector() ? config.forDetections() : config;
                 TrackFile.Labels labels = tracks.of(id, progress);
                 LabelSorter sorter = new LabelSorter(
                         video,
                         labels.tracks(),
                         second.orElse(LabelSorter.Copy.NONE),
                         deleted.getOrDefault(id, List.of()),
-                        config);
+                        ofVideo);
                 VideoEvidence evidence =
-                        new ConfirmedFrames(video, sorter, labels.files(), config).process(writer::add, progress);
+                        new ConfirmedFrames(video, sorter, labels.files(), ofVideo).process(writer::add, progress);
                 writer.add(evidence);
                 FrameSize size = new FrameSize(video.width(), video.height());
                 writer.endVideo(

@@ -91,7 +91,9 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                             request.labels(), "segments.json: video " + videoId + " is not among those of run.json");
                 }
                 Provenance method = run.labelledBy(source);
-                SegmentFilter filter = new SegmentFilter(request.config(), method.has(Provenance.Source.PROMPTS));
+                SegmentFilter filter = new SegmentFilter(
+                        method.hasDetector() ? request.config().forDetections() : request.config(),
+                        method.has(Provenance.Source.PROMPTS));
                 WholeFrames frames = new WholeFrames(
                         source, tracks.map(all -> all.of(videoId, progress)).orElse(TrackFile.Labels.NONE), filter);
                 for (; next.isPresent() && next.get().videoId().equals(videoId); next = file.next()) {

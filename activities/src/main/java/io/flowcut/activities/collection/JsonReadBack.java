@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads annotations.json and segments.json back. The first has the scores of single masks only in checked tracks; the others get that of their track. */
+/** Reads annotations.json and segments.json back. The first has the scores of single masks only in checked tracks and for a detector; the others get that of their track. */
 final class JsonReadBack implements LabelReadBack {
     private final Location file;
     private final VisEntries annotations;
@@ -97,7 +97,11 @@ final class JsonReadBack implements LabelReadBack {
             Double score =
                     piece.maskScores() == null ? null : piece.maskScores().get(i);
             if (mask != null) {
-                masks.add(new TrackMask(firstFrame + i, pixels(mask, video), score == null ? piece.score() : score));
+                TrackMask read =
+                        new TrackMask(firstFrame + i, pixels(mask, video), score == null ? piece.score() : score);
+                boolean filled =
+                        piece.filledFrames() != null && piece.filledFrames().contains(i);
+                masks.add(filled ? read.filledIn() : read);
             }
         }
         return masks;

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.commons.lang3.StringUtils;
@@ -48,7 +49,8 @@ final class VisEntries implements AutoCloseable {
             int parentTrackId,
             @Nullable Double classScore,
             List<YouTubeVisWriter.@Nullable RunLengths> segmentations,
-            @Nullable List<@Nullable Double> maskScores) {}
+            @Nullable List<@Nullable Double> maskScores,
+            @Nullable Set<Integer> filledFrames) {}
 
     record Annotated(Clip clip, List<Annotation> annotations) {}
 

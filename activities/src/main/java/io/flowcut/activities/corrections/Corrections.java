@@ -164,7 +164,8 @@ public record Corrections(
     /** The labels of a video: {@link #merge}, without what {@link Occlusion} hides. */
     public List<Track> apply(List<Track> found) {
         Corrections present = on(found);
-        return Lineage.carry(new Occlusion(present.tracks).process(present.mergeAsStored(found)), List.of(found));
+        return Lineage.carry(
+                new Occlusion(present.tracks, found).process(present.mergeAsStored(found)), List.of(found));
     }
 
     /** The same, with the open tracks continued by a labelling. The numbers of the checked tracks are then those of its labels. */

@@ -10,6 +10,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.RecentMasks;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
@@ -81,6 +82,9 @@ final class JsonLayoutWriter {
                 FileSystem.Draft segments = output.stage(OutputNames.SEGMENTS)) {
             try (YouTubeVisWriter writer =
                     header.begin("labels", new DigestOutputStream(annotations.stream(), digest))) {
+                if (Provenance.of(header.labelledBy()).hasDetector()) {
+                    writer.keepConfidences();
+                }
                 writeVideos(writer);
                 writeTracks(writer);
             }

@@ -115,6 +115,8 @@ record PackedLayoutWriter(
         return StepKey.of("packed", PackedManifest.FORMAT)
                 .input("batch " + number)
                 .input(content.hex())
+                // All parts of a table must have the same columns, so a new column rewrites them.
+                .input(MaskRow.TABLE.schema().toString())
                 .config(sizes)
                 .hex();
     }

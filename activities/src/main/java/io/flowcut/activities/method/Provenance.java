@@ -104,10 +104,13 @@ public final class Provenance {
                         && proposer.source() != Source.TRAINED_MODEL);
     }
 
+    public boolean hasDetector() {
+        return proposers().stream().anyMatch(proposer -> proposer.source() == Source.SUPERVISED_NETWORK);
+    }
+
     /** Whether a frame without labels shows no object: a detector has searched it, or the labels are a person's alone. */
     public boolean knowsBackground() {
-        return proposers().stream().anyMatch(proposer -> proposer.source() == Source.SUPERVISED_NETWORK)
-                || proposers().stream().allMatch(proposer -> proposer.source() == Source.PROMPTS);
+        return hasDetector() || proposers().stream().allMatch(proposer -> proposer.source() == Source.PROMPTS);
     }
 
     /** Whether a network had a part that learned from human annotation. SAM makes the masks of prompts. */

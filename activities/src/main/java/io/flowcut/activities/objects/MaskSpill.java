@@ -189,7 +189,11 @@ public final class MaskSpill implements AutoCloseable {
 
     private static byte[] encode(List<TrackMask> page) {
         ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(bytes(page)));
-        page.forEach(mask -> mask.mask().writeTo(out.putInt(mask.frame()).putDouble(mask.score())));
+        for (TrackMask mask : page) {
+            out.putInt(mask.frame()).putDouble(mask.score());
+            out.put((byte) (mask.filled() ? 1 : 0)).put((byte) (mask.doubtful() ? 1 : 0));
+            mask.mask().writeTo(out);
+        }
         return Arrays.copyOf(out.array(), out.position());
     }
 
@@ -198,7 +202,9 @@ public final class MaskSpill implements AutoCloseable {
         for (ByteBuffer in = ByteBuffer.wrap(record); in.hasRemaining(); ) {
             int frame = in.getInt();
             double score = in.getDouble();
-            page.add(new TrackMask(frame, Rle.readFrom(in), score));
+            boolean filled = in.get() != 0;
+            boolean doubtful = in.get() != 0;
+            page.add(new TrackMask(frame, Rle.readFrom(in), score, filled, doubtful));
         }
         return page;
     }

@@ -23,12 +23,18 @@ final class FrameLinker<T> {
     /** The likeness that a link must exceed. It is low, since the flow falls behind what is fast. */
     static final double LEAST_LIKENESS = 0.15;
 
-    private final int maxGap;
+    private final Reach reach;
+    private final double leastLikeness;
 
     /** The owners that go on, with where they are or are expected. */
     private final Map<T, Seen> live = new LinkedHashMap<>();
 
     private int frame = -1;
+
+    /** Whether what was seen in a frame is still looked for in a later one. */
+    interface Reach {
+        boolean covers(int frame, int later);
+    }
 
     private record Seen(Footprint footprint, int frame) {}
 
@@ -42,14 +48,19 @@ final class FrameLinker<T> {
 
     /** @param maxGap the frames after which an owner that was not seen is given up */
     FrameLinker(int maxGap) {
-        this.maxGap = maxGap;
+        this((frame, later) -> later - frame <= maxGap, LEAST_LIKENESS);
+    }
+
+    FrameLinker(Reach reach, double leastLikeness) {
+        this.reach = reach;
+        this.leastLikeness = leastLikeness;
     }
 
     /** Goes on to the next frame, with the flow as {@link Footprint#carry} takes it. */
     void advance(Optional<FlowField> forward, Optional<FlowField> back) {
         frame++;
         live.replaceAll((owner, seen) -> new Seen(seen.footprint().carry(forward, back), seen.frame()));
-        live.values().removeIf(seen -> seen.footprint().area() == 0 || frame - seen.frame() > maxGap);
+        live.values().removeIf(seen -> seen.footprint().area() == 0 || !reach.covers(seen.frame(), frame));
     }
 
     /** Those that are expected in this frame, the oldest first. */
@@ -77,7 +88,7 @@ final class FrameLinker<T> {
         int[] partners = HungarianAssignment.solve(cost);
         Map<Integer, T> assigned = new HashMap<>();
         for (int i = 0; i < partners.length; i++) {
-            if (partners[i] >= 0 && 1 - cost[i][partners[i]] > LEAST_LIKENESS) {
+            if (partners[i] >= 0 && 1 - cost[i][partners[i]] > leastLikeness) {
                 assigned.put(partners[i], owners.get(i));
             }
         }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.track;
 
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowField;
@@ -15,6 +16,7 @@ import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.activities.track.ExtentSmoothing.CameraStep;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -22,8 +24,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +48,12 @@ final class KeyFrameTracking {
     /** The objects whose identities the user gave, which need no matching. */
     private final TrackSheet given;
 
-    private final IntStream.Builder keys = IntStream.builder();
+    private final List<Integer> keys = new ArrayList<>();
+
+    /** The time of each key frame, in the unit of the gaps of the settings. */
+    private final IntToDoubleFunction clock;
+
+    private final DistinctDetections detections;
     private final List<CameraStep> cameras = new ArrayList<>();
 
     /** The key frames, by their indices, in which only some objects were looked for. */
@@ -65,9 +72,24 @@ final class KeyFrameTracking {
     private int tracked;
 
     KeyFrameTracking(MatchingConfig config, TrackingRules rules, ObjectCount count, MaskSpill spill) {
+        this(config, rules, count, spill, frame -> frame / VideoIndex.USUAL_RATE, new DetectionTally());
+    }
+
+    /** @param seconds the time of each frame of the shot */
+    KeyFrameTracking(
+            MatchingConfig config,
+            TrackingRules rules,
+            ObjectCount count,
+            MaskSpill spill,
+            IntToDoubleFunction seconds,
+            DetectionTally tally) {
+        clock = rules.detections()
+                ? key -> TrackingRules.STEPS_A_SECOND * seconds.applyAsDouble(keys.get(Math.min(key, keys.size() - 1)))
+                : key -> key;
+        detections = new DistinctDetections(rules, tally);
         this.config = rules.inTrackedFrames(config);
         this.spill = spill;
-        tracker = new Tracker(this.config, rules, count, spill);
+        tracker = new Tracker(this.config, rules, count, spill, clock, tally);
         this.rules = rules;
         given = new TrackSheet(spill);
     }
@@ -97,8 +119,7 @@ final class KeyFrameTracking {
             Homography camera =
                     since.stream().map(Motion::camera).reduce(Homography.IDENTITY, (first, next) -> next.after(first));
             List<FrameObject> open = new ArrayList<>();
-            boolean detected = !rules.prompts() && !rules.individuals();
-            for (FrameObject object : detected ? distinct(waiting.objects()) : waiting.objects()) {
+            for (FrameObject object : objects(waiting)) {
                 if (Identity.isGiven(object.identity())) {
                     int id = Objects.requireNonNull(object.identity()).number();
                     TrackClass named = object.category() == null ? null : new TrackClass(object.category(), null);
@@ -113,6 +134,13 @@ final class KeyFrameTracking {
             cameras.add(new CameraStep(camera, (double) columns / width));
             tracker.add(new FrameObjects(tracked++, waiting.width(), waiting.height(), open), motion);
         }
+    }
+
+    private List<FrameObject> objects(FrameObjects frame) {
+        if (rules.detections()) {
+            return detections.process(frame.objects());
+        }
+        return rules.prompts() || rules.individuals() ? frame.objects() : distinct(frame.objects());
     }
 
     /** Leaves out second detections of an object, and those of a part or a group of objects. */
@@ -136,7 +164,7 @@ final class KeyFrameTracking {
     }
 
     /**
-     * The tracks of the shot with masks in all frames; to be called once. No pixel is in two tracks. Those with given identities come first,
+     * The tracks of the shot with masks in all frames; to be called once. Only the masks of a detector may overlap. Those with given identities come first,
      * under their numbers, and then the best of the others.
      *
      * @param motions gives the motion of the shot's frames once more
@@ -145,12 +173,12 @@ final class KeyFrameTracking {
         track();
         List<Track> tracks = new ArrayList<>(given.tracks());
         int last = tracks.stream().mapToInt(Track::id).max().orElse(0);
-        int[] keyFrames = keys.build().toArray();
+        int[] keyFrames = Ints.toArray(keys);
         ExtentSmoothing smoothing = new ExtentSmoothing(keyFrames, cameras);
         for (Track track : tracker.finish()) {
             tracks.add((rules.smoothsExtents() ? smoothing.process(track, spill) : track).numbered(++last));
         }
-        return new MaskInterpolation(keyFrames, partial, frames, rules.longestFilled(config), rules.keepsUnlinked())
+        return new MaskInterpolation(keyFrames, partial, frames, rules.longestFilled(config), rules, clock)
                 .process(tracks, motions, spill);
     }
 

@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,16 +31,18 @@ import org.jspecify.annotations.Nullable;
  *   <li>Where a track begins or ends, flow carries it half of the way to the next key frame.
  * </ul>
  *
- * Where masks overlap, the smaller one is in front: it is a rider, a bag, or the visible part of someone behind.
+ * Where masks overlap, the smaller one is in front: it is a rider, a bag, or the visible part of someone behind. But a detector's masks stay
+ * whole, unless SAM has made them and they are of one class.
  *
  * @param keys the key frames, ascending
  * @param partial the indices of those that do not count as a step, since only some objects were looked for
  * @param maxGap the longest step from key frame to key frame that is filled
- * @param mayJump whether a gap stays empty between two masks that both stand alone. An object that jumps about was elsewhere meanwhile
+ * @param clock the time of each key frame, in steps
  */
-public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap, boolean mayJump) {
+public record MaskInterpolation(
+        int[] keys, BitSet partial, int frames, int maxGap, TrackingRules rules, IntToDoubleFunction clock) {
     public MaskInterpolation(int[] keys, BitSet partial, int frames, int maxGap) {
-        this(keys, partial, frames, maxGap, /* mayJump= */ false);
+        this(keys, partial, frames, maxGap, TrackingRules.KEY_FRAMES, key -> key);
     }
 
     /** Share of a mask that must remain beside those in front of it. */
@@ -67,7 +70,7 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
     }
 
     /** @param missed whether it was not detected in the key frames nearby */
-    private record Claim(Filling owner, Rle mask, double score, boolean missed) {}
+    private record Claim(Filling owner, TrackMask mask, boolean missed) {}
 
     /**
      * @param tracks whose frames are indices of key frames
@@ -110,6 +113,11 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
         int frame = masks.get(index).frame();
         return (index == 0 || masks.get(index - 1).frame() < frame - 1)
                 && (index == masks.size() - 1 || masks.get(index + 1).frame() > frame + 1);
+    }
+
+    private boolean isFilled(TrackMask before, TrackMask after) {
+        return steps(before, after) <= maxGap
+                && (!rules.detections() || TrackingRules.isBrief(clock, before.frame(), after.frame()));
     }
 
     private int steps(TrackMask before, TrackMask after) {
@@ -156,10 +164,11 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
             int index = TrackMask.before(seen, key + 1);
             TrackMask before = index > 0 ? seen.get(index - 1) : null;
             TrackMask after = index < seen.size() ? seen.get(index) : null;
+            // An object that jumps about was elsewhere between two masks that both stand alone.
             if (before != null
                     && after != null
-                    && steps(before, after) <= maxGap
-                    && !(mayJump && standsAlone(seen, index - 1) && standsAlone(seen, index))) {
+                    && isFilled(before, after)
+                    && !(rules.keepsUnlinked() && standsAlone(seen, index - 1) && standsAlone(seen, index))) {
                 blend(owner, before, after);
                 return;
             }
@@ -177,7 +186,13 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
             double[][] path = FlowPath.of(mask, motion, whole.width(), forward);
             for (int step = from; step < to; step++) {
                 Rle moved = mask.moved(path[step][0], path[step][1]).inFrame(whole.width(), whole.height());
-                claims.get(step).add(new Claim(owner, moved, seen.score(), false));
+                claims.get(step)
+                        .add(new Claim(
+                                owner,
+                                forward && step == 0
+                                        ? seen.with(moved)
+                                        : seen.with(moved).filledIn(),
+                                false));
             }
         }
 
@@ -190,7 +205,7 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
         private void blend(Filling owner, TrackMask before, TrackMask after) {
             int firstBlended = before.frame() == key ? 1 : 0;
             if (firstBlended == 1) {
-                claims.get(0).add(new Claim(owner, before.mask(), before.score(), false));
+                claims.get(0).add(new Claim(owner, before, false));
             }
             if (firstBlended == length) {
                 return;
@@ -212,22 +227,38 @@ public record MaskInterpolation(int[] keys, BitSet partial, int frames, int maxG
                 FlowPair flow = straight || blend.isLostBy(forward[length])
                         ? FlowPair.NONE
                         : toKeyFrames.computeIfAbsent(step, this::chained);
-                claims.get(step).add(new Claim(owner, blend.at(share, offset, flow), score, steps(before, after) > 1));
+                TrackMask blended = new TrackMask(first + step, blend.at(share, offset, flow), score).filledIn();
+                claims.get(step).add(new Claim(owner, blended, steps(before, after) > 1));
             }
         }
     }
 
-    /** Gives each pixel of a frame to one track. A mask that is mostly hidden is left out. */
-    private static void settle(int frame, List<Claim> claims) {
+    /** Gives the masks of a frame to their tracks. One that is mostly hidden is left out, unless a detector has found it in this frame. */
+    private void settle(int frame, List<Claim> claims) {
         claims.sort(Comparator.comparing(Claim::missed)
-                .thenComparingLong(claim -> claim.mask().area()));
-        Rle taken = null;
+                .thenComparingLong(claim -> claim.mask().mask().area()));
+        List<Claim> inFront = new ArrayList<>();
         for (Claim claim : claims) {
-            Rle visible = taken == null ? claim.mask() : claim.mask().without(taken);
-            if (visible.area() > LEAST_VISIBLE * claim.mask().area()) {
-                claim.owner().masks.add(new TrackMask(frame, visible, claim.score()));
-                taken = taken == null ? visible : taken.or(visible);
+            Rle whole = claim.mask().mask();
+            Rle visible = whole.without(inFront.stream()
+                    .filter(other -> other.mask().mask().box().meets(whole.box()) && hides(other, claim))
+                    .map(other -> other.mask().mask())
+                    .toList());
+            boolean shows = visible.area() > LEAST_VISIBLE * whole.area();
+            if (shows || (rules.detections() && !claim.mask().filled())) {
+                claim.owner().masks.add(claim.mask().inFrame(frame).with(shows ? visible : whole));
+                inFront.add(claim);
             }
         }
+    }
+
+    private boolean hides(Claim front, Claim behind) {
+        return !rules.detections()
+                || behind.missed()
+                || (!rules.hasOwnMasks()
+                        && front.owner()
+                                .track
+                                .className()
+                                .equals(behind.owner().track.className()));
     }
 }

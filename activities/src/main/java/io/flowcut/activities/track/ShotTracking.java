@@ -13,16 +13,21 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.video.DetectionCounts;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.Supplier;
 
 /** Makes the tracks and segments of the shots of a video, one shot after the other. Not thread-safe. */
 final class ShotTracking implements AutoCloseable {
     private final View view;
+    private final IntToDoubleFunction seconds;
+    private final DetectionTally tally = new DetectionTally();
     private final MatchingConfig config;
     private final TrackingRules rules;
     private final ObjectCount count;
@@ -43,11 +48,13 @@ final class ShotTracking implements AutoCloseable {
     private final TrackSheet given;
 
     /**
+     * @param seconds the time of each frame of the view; only a detector's tracking reads it
      * @param records the masks of the view's frames; closed with this
      * @param motions opens the motion of these frames
      */
     ShotTracking(
             View view,
+            IntToDoubleFunction seconds,
             MatchingConfig config,
             TrackingRules rules,
             ObjectCount count,
@@ -55,6 +62,7 @@ final class ShotTracking implements AutoCloseable {
             ChunkedRecords records,
             Supplier<VideoMotion> motions) {
         this.view = view;
+        this.seconds = seconds;
         this.config = config;
         this.rules = rules.under(config);
         this.count = count;
@@ -91,6 +99,11 @@ final class ShotTracking implements AutoCloseable {
         return families.isEmpty() ? tracks : Lineage.carry(tracks, families);
     }
 
+    /** Present for a detector, once all shots are processed. */
+    Optional<DetectionCounts> detections() {
+        return Optional.of(tally.counts()).filter(any -> rules.detections());
+    }
+
     private List<Track> inWhole(List<Track> tracks, FrameRange shot) {
         return tracks.stream()
                 .flatMap(track -> view.inWhole(track, shot.first(), spill).stream())
@@ -114,7 +127,8 @@ final class ShotTracking implements AutoCloseable {
 
     private void fromKeyFrames(FrameRange shot, StepProgress progress) {
         KeyFrameCodec keyFrames = new KeyFrameCodec();
-        KeyFrameTracking tracking = new KeyFrameTracking(config, rules, count, spill);
+        KeyFrameTracking tracking = new KeyFrameTracking(
+                config, rules, count, spill, frame -> seconds.applyAsDouble(shot.first() + frame), tally);
         for (int t = shot.first(); t < shot.end(); t++) {
             tracking.add(keyFrames.decode(records.next()).map(this::usable), motions.next());
             progress.finished(t + 1);
@@ -141,9 +155,9 @@ final class ShotTracking implements AutoCloseable {
     }
 
     private FrameObjects usable(FrameObjects frame) {
-        FrameObjects visible = view.visible(frame.from(config.minMaskScore()));
-        // A person's labels stay as they are.
-        return rules.prompts() ? visible : DistantParts.divide(visible);
+        FrameObjects visible = view.visible(frame.from(rules.weakestMask(config)));
+        // A person's labels and a detector's masks stay as they are.
+        return rules.prompts() || rules.hasOwnMasks() ? visible : DistantParts.divide(visible);
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,6 +46,9 @@ public final class TrackBuilder {
     /** The factor of the score of a mask that was divided among individuals. */
     private static final double MERGED = 0.7;
 
+    /** The likeness that links two detections. What stays visible of an object that is being occluded changes quickly. */
+    private static final double LEAST_FOR_DETECTIONS = 0.05;
+
     /** Frames from one settling to the next. */
     private static final int WINDOW = 1000;
 
@@ -60,6 +64,8 @@ public final class TrackBuilder {
     private final FrameLinker<Tracklet> linker;
     private final Crossings crossings;
     private final TrackletLinker joiner;
+    private final IntToDoubleFunction clock;
+    private final DetectedTracks detected;
     private final List<Tracklet> tracklets = new ArrayList<>();
     private final List<Fragment> finished = new ArrayList<>();
     private final UnlinkedObjects unlinked = new UnlinkedObjects();
@@ -75,12 +81,30 @@ public final class TrackBuilder {
 
     /** @param config masks of a score that is too low for it are left out by the caller */
     public TrackBuilder(MatchingConfig config, TrackingRules rules, MaskSpill spill) {
+        this(config, rules, spill, frame -> frame, new DetectionTally());
+    }
+
+    /** @param clock the time of each frame that was added, in the unit of the gaps of the settings */
+    TrackBuilder(
+            MatchingConfig config,
+            TrackingRules rules,
+            MaskSpill spill,
+            IntToDoubleFunction clock,
+            DetectionTally tally) {
+        this.clock = clock;
+        detected = new DetectedTracks(rules, clock, spill, tally);
         this.config = config;
         this.rules = rules;
         this.spill = spill;
-        linker = new FrameLinker<>(config.maxGap());
+        linker = rules.detections()
+                ? new FrameLinker<>(
+                        (frame, later) ->
+                                later - frame <= config.maxGap() && TrackingRules.isBrief(clock, frame, later),
+                        LEAST_FOR_DETECTIONS)
+                : new FrameLinker<>(config.maxGap());
         crossings = new Crossings(rules.individuals());
-        joiner = new TrackletLinker(config.relinkGap(), rules, frame -> Objects.requireNonNull(camera.get(frame)));
+        joiner = new TrackletLinker(
+                config.relinkGap(), rules, clock, frame -> Objects.requireNonNull(camera.get(frame)));
     }
 
     /**
@@ -108,7 +132,11 @@ public final class TrackBuilder {
                 rules.individuals() ? individuals(masks, columns) : objects(masks, columns, rows, back)) {
             Tracklet owner = one.owner().orElseGet(this::begin);
             Link<Tracklet> link = linker.link(owner, one.cells());
-            owner.see(frames, one.object(), one.cells(), frames == 0 ? 1 : link.stability());
+            owner.see(
+                    frames,
+                    rules.detections() ? withRecentEmbedding(one.object(), owner) : one.object(),
+                    one.cells(),
+                    frames == 0 ? 1 : link.stability());
             if (one.object().identity() != null) {
                 identified.put(one.object().identity(), owner);
             } else if (!rules.prompts()) {
@@ -117,15 +145,26 @@ public final class TrackBuilder {
         }
         crossings.add(frames, open);
         frames++;
-        int reach = WATCHED + joiner.longestGap() + config.maxGap() + COMPARED;
+        int reach = WATCHED + rules.mostFrames(joiner.longestGap()) + config.maxGap() + COMPARED;
         if (frames - camera.firstKey() == reach + WINDOW) {
             link(frames - WATCHED);
             settle(frames - reach);
         }
     }
 
+    /** The sightings of one step share an embedding, since these take most of the tracker's memory. */
+    private FrameObject withRecentEmbedding(FrameObject object, Tracklet owner) {
+        Map.Entry<Integer, Tracklet.Sighting> last = owner.sightings().lastEntry();
+        return last != null && (long) clock.applyAsDouble(last.getKey()) == (long) clock.applyAsDouble(frames)
+                ? object.with(
+                        object.identity(),
+                        object.category(),
+                        last.getValue().object().embedding())
+                : object;
+    }
+
     private Tracklet begin() {
-        Tracklet tracklet = new Tracklet(spill, rules.individuals() || rules.count() > 0);
+        Tracklet tracklet = new Tracklet(spill, rules);
         tracklets.add(tracklet);
         return tracklet;
     }
@@ -211,7 +250,10 @@ public final class TrackBuilder {
             }
             // A shot that goes on asks for no fewer frames.
             double score = rules.needsEvidence() ? one.meanMaskScore() : one.score(rules.scorePower());
-            if (one.seen() >= fewestFrames() && score >= config.minTrackScore() && isConfident(one)) {
+            if (rules.detections()) {
+                List<Track> tracks = isConfident(one) ? detected.split(one.masks(), one.settledClasses()) : List.of();
+                tracks.forEach(track -> finished.add(new Fragment(track, one.settledTraits(), 0)));
+            } else if (one.seen() >= fewestFrames() && score >= config.minTrackScore() && isConfident(one)) {
                 Track track = new Track(finished.size() + 1, score, one.masks(), one.named());
                 finished.add(new Fragment(track, one.settledTraits(), one.settledActivity()));
             } else if (rules.keepsUnlinked() && one.meanMaskScore() >= rules.confident()) {
@@ -226,7 +268,8 @@ public final class TrackBuilder {
 
     private boolean isConfident(Tracklet tracklet) {
         return switch (rules.input()) {
-            case KEY_FRAMES, SMALL_OBJECTS -> tracklet.bestMaskScore() >= rules.confident();
+            case KEY_FRAMES, DETECTED_MASKS, DETECTED_BOXES, SMALL_OBJECTS ->
+                tracklet.bestMaskScore() >= rules.confident();
             // Over all frames, most false objects would be confident once.
             case INDIVIDUALS, PROPAGATED -> tracklet.meanMaskScore() >= rules.confident();
             case EVERY_FRAME, PROMPTS, BLOBS -> true;
@@ -237,7 +280,7 @@ public final class TrackBuilder {
         return Math.min(config.minTrackFrames(), Math.max(1, frames / 2));
     }
 
-    /** The tracks of the shot, the best first; to be called once, after the last frame. No pixel is in two tracks. */
+    /** The tracks of the shot, the best first; to be called once, after the last frame. */
     public List<Track> finish() {
         link(frames);
         settle(frames);
@@ -249,6 +292,9 @@ public final class TrackBuilder {
         List<Track> linked = rules.count() > 0
                 ? Individuals.of(kept, rules.count(), spill)
                 : kept.stream().map(Fragment::track).toList();
+        if (rules.detections()) {
+            return ranked(detected.withoutContradicted(linked, frames));
+        }
         Stream<Track> others = unlinked.kept(linked, frames).filter(track -> track.score() >= config.minTrackScore());
         return ranked(Stream.concat(linked.stream(), others).toList());
     }

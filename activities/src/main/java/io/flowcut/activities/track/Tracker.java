@@ -7,6 +7,7 @@ import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.List;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
@@ -18,8 +19,19 @@ final class Tracker {
     private final List<TrackBuilder> builders;
 
     Tracker(MatchingConfig config, TrackingRules rules, ObjectCount count, MaskSpill spill) {
+        this(config, rules, count, spill, frame -> frame, new DetectionTally());
+    }
+
+    /** @param clock as for {@link TrackBuilder} */
+    Tracker(
+            MatchingConfig config,
+            TrackingRules rules,
+            ObjectCount count,
+            MaskSpill spill,
+            IntToDoubleFunction clock,
+            DetectionTally tally) {
         this.count = count;
-        builders = Stream.generate(() -> new TrackBuilder(config, rules, spill))
+        builders = Stream.generate(() -> new TrackBuilder(config, rules, spill, clock, tally))
                 .limit(count.groups())
                 .toList();
     }

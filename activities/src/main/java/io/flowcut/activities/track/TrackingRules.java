@@ -1,10 +1,13 @@
 package io.flowcut.activities.track;
 
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.Settings;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntToDoubleFunction;
 
 /**
  * How the objects of a proposer are tracked.
@@ -24,6 +27,15 @@ public record TrackingRules(
     public static final TrackingRules INDIVIDUALS = of(Input.INDIVIDUALS);
     public static final TrackingRules BLOBS = of(Input.BLOBS).dividing();
     public static final TrackingRules PROMPTS = of(Input.PROMPTS);
+
+    /** A detector's gaps are counted in steps of a fifth of a second, however many frames it sees. */
+    static final double STEPS_A_SECOND = 5;
+
+    /** The most frames of a step that the tracker keeps in memory. At a higher frame rate, its links reach over less time. */
+    private static final int MOST_FRAMES_A_STEP = 12;
+
+    /** Scales the log-odds of a detection, so that a sixth of the odds of the minimum score counts as the default of matching.minMaskScore. */
+    private static final double TEMPERATURE = 3;
 
     private static final double CONFIDENT = 0.5;
 
@@ -52,9 +64,13 @@ public record TrackingRules(
         EVERY_FRAME,
         /** Masks that may overlap, in some frames. The tracker fills the frames between them. */
         KEY_FRAMES,
-        /** The same with the frames between them too, whose masks come from those key frames and share their mistakes. */
+        /** A detector's masks, in some or all frames. Each confident one reaches the labels as it is. */
+        DETECTED_MASKS,
+        /** The masks that SAM has made of a detector's boxes. Those of one class are made disjoint. */
+        DETECTED_BOXES,
+        /** Like {@link #KEY_FRAMES}, with the frames between them too, whose masks come from those key frames and share their mistakes. */
         PROPAGATED,
-        /** The same of objects that the flow has missed or merged, so that their own velocity counts too. */
+        /** Key frames of objects that the flow has missed or merged, so that their own velocity counts too. */
         SMALL_OBJECTS,
         /** The same from a person, so that none is left out. */
         PROMPTS,
@@ -66,6 +82,20 @@ public record TrackingRules(
 
     private static TrackingRules of(Input input) {
         return new TrackingRules(input, 1, Parts.SEPARATE, 0, CONFIDENT, /* keepsUnlinked= */ false);
+    }
+
+    /** @param masks whether the detector gives masks, and not only boxes */
+    public static TrackingRules ofDetector(boolean masks, double minScore) {
+        Input input = masks ? Input.DETECTED_MASKS : Input.DETECTED_BOXES;
+        return new TrackingRules(input, 1, Parts.SEPARATE, 0, minScore, /* keepsUnlinked= */ false);
+    }
+
+    /** The confidence that a quality score stands for, on a scale on which a detector's minimum score is one half. */
+    public static double confidence(double quality, double minScore) {
+        double odds = minScore
+                / (1 - Scores.unchecked(minScore))
+                * Math.pow(quality / (1 - Scores.unchecked(quality)), TEMPERATURE);
+        return odds / (1 + odds);
     }
 
     public TrackingRules joiningParts() {
@@ -117,7 +147,39 @@ public record TrackingRules(
     }
 
     public boolean keyFrames() {
-        return input == Input.KEY_FRAMES || input == Input.PROPAGATED || usesVelocity() || prompts() || individuals();
+        return input == Input.KEY_FRAMES
+                || input == Input.PROPAGATED
+                || usesVelocity()
+                || detections()
+                || prompts()
+                || individuals();
+    }
+
+    boolean detections() {
+        return hasOwnMasks() || input == Input.DETECTED_BOXES;
+    }
+
+    boolean hasOwnMasks() {
+        return input == Input.DETECTED_MASKS;
+    }
+
+    boolean isConfident(FrameObject object) {
+        return object.score() >= confident;
+    }
+
+    /** The score that a mask needs to be tracked. */
+    double weakestMask(MatchingConfig config) {
+        return detections() ? confidence(config.minMaskScore(), confident) : config.minMaskScore();
+    }
+
+    /** Whether a detector has found nothing between two of its frames for at most a second. */
+    static boolean isBrief(IntToDoubleFunction clock, int frame, int later) {
+        return later - frame == 1 || clock.applyAsDouble(later) - clock.applyAsDouble(frame) <= STEPS_A_SECOND;
+    }
+
+    /** The most frames in so many steps of a gap. */
+    int mostFrames(int steps) {
+        return detections() ? MOST_FRAMES_A_STEP * steps : steps;
     }
 
     public boolean individuals() {
@@ -141,7 +203,8 @@ public record TrackingRules(
         return switch (input) {
             case PROMPTS -> 1;
             case SMALL_OBJECTS -> 2 * config.maxGap();
-            case EVERY_FRAME, KEY_FRAMES, PROPAGATED, INDIVIDUALS, BLOBS -> config.maxGap();
+            case EVERY_FRAME, KEY_FRAMES, DETECTED_MASKS, DETECTED_BOXES, PROPAGATED, INDIVIDUALS, BLOBS ->
+                config.maxGap();
         };
     }
 
@@ -170,8 +233,17 @@ public record TrackingRules(
                 : given;
     }
 
-    /** The gaps and the length of a track are set in key frames. This gives them in the frames that are tracked. */
+    /**
+     * The gaps and the length of a track are set in key frames. This gives them in the frames that are tracked. A detector's tracks are dropped for their
+     * length or their score only if the user has changed these limits.
+     */
     MatchingConfig inTrackedFrames(MatchingConfig given) {
+        if (detections()) {
+            MatchingConfig usual = MatchingConfig.DEFAULT;
+            int shortest = given.minTrackFrames() != usual.minTrackFrames() ? given.minTrackFrames() : 1;
+            double lowest = given.minTrackScore() != usual.minTrackScore() ? given.minTrackScore() : 0;
+            return Settings.with(given, Map.of("minTrackFrames", shortest, "minTrackScore", lowest));
+        }
         int step = input == Input.PROPAGATED ? KEY_FRAME_STEP : 1;
         int shortest = given.minTrackFrames() == 1 ? 1 : step * given.minTrackFrames();
         return Settings.with(
@@ -190,7 +262,7 @@ public record TrackingRules(
      * mostly lost because its light has changed or it is partly occluded, so its colours count less.
      */
     int embeddingPower() {
-        return input == Input.PROPAGATED ? 2 : 4;
+        return input == Input.PROPAGATED || detections() ? 2 : 4;
     }
 
     /** The frames in which one object may have two masks: between two key frames that the flow does not connect, it gets one from each. */

@@ -59,15 +59,17 @@ final class Tracklet {
 
     private Traits settledTraits = Traits.NONE;
 
-    /** Whether the traits of the sightings that settle are kept. */
-    private final boolean keepsTraits;
+    /** The classes that a detector gave to these, by the frames in which they begin. */
+    private NavigableMap<Integer, String> settledClasses = new TreeMap<>();
+
+    private final TrackingRules rules;
 
     /** The tracklet that it became a part of. */
     private @Nullable Tracklet joinedTo;
 
-    Tracklet(MaskSpill spill, boolean keepsTraits) {
+    Tracklet(MaskSpill spill, TrackingRules rules) {
         settled = spill.builder();
-        this.keepsTraits = keepsTraits;
+        this.rules = rules;
     }
 
     /**
@@ -166,6 +168,7 @@ final class Tracklet {
     /** Takes all that is known of another one, which is used up. At most one of the two has settled. */
     void join(Tracklet other) {
         other.joinedTo = this;
+        settledClasses = hasSettled() ? settledClasses : other.settledClasses;
         settled = hasSettled() ? settled : other.settled;
         settledScore += other.settledScore;
         settledStability += other.settledStability;
@@ -217,13 +220,22 @@ final class Tracklet {
         for (Sighting sighting : old) {
             FrameObject object = sighting.object();
             TrackMask mask = new TrackMask(sighting.frame(), object.mask(), object.score());
-            settled.add(sighting.doubtful() ? mask.doubted() : mask);
+            if (rules.detections()) {
+                settled.add(sighting.doubtful() ? mask.doubtedDetection() : mask);
+                String name = Objects.requireNonNullElse(object.category(), ClassNames.NONE);
+                if (settledClasses.isEmpty()
+                        || !settledClasses.lastEntry().getValue().equals(name)) {
+                    settledClasses.put(sighting.frame(), name);
+                }
+            } else {
+                settled.add(sighting.doubtful() ? mask.doubted() : mask);
+            }
             settledScore += object.score();
             settledBest = Math.max(settledBest, object.score());
             settledStability += sighting.stability();
             settledActivity += object.activity();
         }
-        if (keepsTraits) {
+        if (rules.individuals() || rules.count() > 0) {
             settledTraits = settledTraits.with(old.stream());
         }
         old.clear();
@@ -232,6 +244,10 @@ final class Tracklet {
     /** Those of the sightings that have settled. */
     Traits settledTraits() {
         return settledTraits;
+    }
+
+    NavigableMap<Integer, String> settledClasses() {
+        return settledClasses;
     }
 
     /** The mean of those that have settled. */

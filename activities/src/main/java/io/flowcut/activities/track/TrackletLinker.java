@@ -1,7 +1,5 @@
 package io.flowcut.activities.track;
 
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.objects.ColourHistogram;
@@ -19,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +38,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Individuals do not vanish inside the frame. They may hide for longer, and those that roam may turn up far away. But one that enters at the border is
  * seldom the one that has left there.
  *
+ * @param clock the time of each frame, in the unit of the gap
  * @param camera the camera's motion from each frame to the next
  */
-record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography> camera) {
+record TrackletLinker(int relinkGap, TrackingRules rules, IntToDoubleFunction clock, IntFunction<Homography> camera) {
     /** Share of the usual area from which a sighting counts. */
     private static final double WHOLE = 1.0 / 3;
 
@@ -63,6 +63,9 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
 
     /** Likeness that two parts of one track must exceed. */
     private static final double MIN_LIKENESS = 0.3;
+
+    /** The likeness for the tracks of a detector, which has few false ones that could be joined by mistake. */
+    private static final double MIN_FOR_DETECTIONS = 0.2;
 
     /** A link is doubtful if another tracklet fits with this share of its likeness. */
     private static final double RIVAL = 0.7;
@@ -133,7 +136,7 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
         List<Described> tracklets = new ArrayList<>();
         List<Tracklet> single = new ArrayList<>();
         for (Tracklet tracklet : all) {
-            if (tracklet.seen() < FEWEST_SIGHTINGS) {
+            if (tracklet.seen() < (rules.detections() ? 1 : FEWEST_SIGHTINGS)) {
                 single.add(tracklet);
             } else {
                 tracklets.add(new Described(tracklet));
@@ -160,14 +163,18 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
                 .toList();
     }
 
+    private double leastLikeness() {
+        return rules.detections() ? MIN_FOR_DETECTIONS : MIN_LIKENESS;
+    }
+
     private boolean hasRival(Described earlier, Described later, List<Described> tracklets) {
-        double least = Math.max(MIN_LIKENESS, RIVAL * earlier.likeness);
+        double least = Math.max(leastLikeness(), RIVAL * earlier.likeness);
         return tracklets.stream().anyMatch(other -> !other.equals(earlier) && likeness(other, later) > least);
     }
 
     private void findPartner(Described earlier, List<Described> tracklets) {
         earlier.partner = null;
-        earlier.likeness = MIN_LIKENESS;
+        earlier.likeness = leastLikeness();
         for (Described later : tracklets) {
             double likeness = likeness(earlier, later);
             if (likeness > earlier.likeness) {
@@ -181,7 +188,7 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
     private double likeness(Described earlier, Described later) {
         int start = later.whole.firstKey();
         Integer last = earlier.whole.lowerKey(start);
-        if (last == null || later.tracklet.hasSettled() || start - last > longestGap()) {
+        if (last == null || later.tracklet.hasSettled() || between(last, start) > longestGap()) {
             return 0;
         }
         if (areSeenTogether(earlier, later)) {
@@ -195,8 +202,8 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
         double startArea = medianArea(nearest(after, AREA_SIGHTINGS));
         double size = Math.max(ratio(endArea, startArea), ratio(earlier.area, later.area));
         double own = Math.sqrt(Math.max(Math.max(endArea, startArea), Math.max(earlier.area, later.area)));
-        int gap = start - last;
-        double distance = miss(nearest(before, SPEED_SIGHTINGS), nearest(after, SPEED_SIGHTINGS), gap);
+        double gap = between(last, start);
+        double distance = miss(nearest(before, SPEED_SIGHTINGS), nearest(after, SPEED_SIGHTINGS));
         double spread = own * (MISS + MISS_PER_FRAME * gap);
         double longest = longestGap();
         if (rules.individuals()
@@ -212,13 +219,20 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
                 ? 0
                 : Math.pow(colour, COLOUR_POWER)
                         * Math.pow(size, SIZE_POWER)
-                        * Math.exp(-0.5 * miss * miss - (double) gap / longestGap());
+                        * Math.exp(-0.5 * miss * miss - gap / longestGap());
     }
 
     private boolean areSeenTogether(Described earlier, Described later) {
         Set<Integer> meanwhile = earlier.whole
                 .subMap(later.whole.firstKey(), true, later.whole.lastKey(), true)
                 .keySet();
+        if (rules.detections()) {
+            // Two detections of one frame are never united, however small one of them is.
+            return !meanwhile.isEmpty()
+                    || !Collections.disjoint(
+                            earlier.tracklet.sightings().keySet(),
+                            later.tracklet.sightings().keySet());
+        }
         if (rules.handover() == 0) {
             return !meanwhile.isEmpty();
         }
@@ -245,9 +259,20 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
         return shared;
     }
 
-    /** The first of some sightings that lead away from a gap. */
-    private static List<Sighting> nearest(Collection<Sighting> sightings, int most) {
-        return ImmutableList.copyOf(Iterables.limit(sightings, most));
+    /** The first of some sightings that lead away from a gap: so many, or more where a step has several. */
+    private List<Sighting> nearest(Collection<Sighting> sightings, int steps) {
+        List<Sighting> nearest = new ArrayList<>();
+        for (Sighting one : sightings) {
+            if (nearest.size() >= steps && Math.abs(between(nearest.get(0).frame(), one.frame())) >= steps - 1) {
+                break;
+            }
+            nearest.add(one);
+        }
+        return nearest;
+    }
+
+    private double between(int frame, int later) {
+        return clock.applyAsDouble(later) - clock.applyAsDouble(frame);
     }
 
     private static double medianArea(List<Sighting> sightings) {
@@ -255,9 +280,10 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntFunction<Homography
     }
 
     /** Least distance between where the later one starts and where the earlier one may be by then. */
-    private double miss(List<Sighting> before, List<Sighting> after, int gap) {
+    private double miss(List<Sighting> before, List<Sighting> after) {
         Sighting end = before.get(0);
         Sighting start = after.get(0);
+        int gap = start.frame() - end.frame();
         double[] out = speed(before.get(before.size() - 1), end);
         double[] in = speed(start, after.get(after.size() - 1));
         double[] expected = carry(end, start.frame());

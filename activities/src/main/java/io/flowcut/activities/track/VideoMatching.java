@@ -12,10 +12,12 @@ import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.DetectionCounts;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoActivities.MatchingResult;
@@ -25,13 +27,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.IntToDoubleFunction;
 import java.util.function.Supplier;
 
 /** The matching step: segments and tracks of one video from the masks of its chunks. */
 public record VideoMatching(ArtifactStore store) {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    public static final int VERSION = 29;
+    public static final int VERSION = 30;
 
     /** Added to the key for what was {@link StoredResult}. */
     private static final String RESULT = ".result";
@@ -42,7 +45,12 @@ public record VideoMatching(ArtifactStore store) {
     /** How much was found; kept beside the artifacts for when they are reused. */
     private record Counts(int masks, int tracks, int segments) {}
 
-    private record StoredResult(ArtifactRef chunks, ArtifactRef tracks, ArtifactRef segments, Counts counts) {}
+    private record StoredResult(
+            ArtifactRef chunks,
+            ArtifactRef tracks,
+            ArtifactRef segments,
+            Counts counts,
+            Optional<DetectionCounts> detections) {}
 
     /**
      * Where the distinct frames of a video are stored.
@@ -76,11 +84,12 @@ public record VideoMatching(ArtifactStore store) {
         return stored(video, key, () -> {
             View view = View.of(video, store);
             ObjectCount count = ObjectCount.of(rules.count(), video.view(), store);
+            IntToDoubleFunction seconds = rules.detections() ? VideoIndex.seconds(video.view(), store) : frame -> 0;
             boolean counted = rules.count() > 0;
             try (MaskSpill spill = MaskSpill.beside(store, progress);
                     JsonLines segments = new JsonLines(store);
-                    ShotTracking tracking =
-                            new ShotTracking(view, config, rules, count, spill, records(sources.masks()), motions)) {
+                    ShotTracking tracking = new ShotTracking(
+                            view, seconds, config, rules, count, spill, records(sources.masks()), motions)) {
                 // Counted individuals stay through all cuts, and what is none of them makes no segment.
                 List<Track> tracks = counted
                         ? tracking.process(List.of(0), segment -> {}, progress)
@@ -88,7 +97,7 @@ public record VideoMatching(ArtifactStore store) {
                 if (counted || rules.keyFrames()) {
                     pair(VideoTracks.of(video, tracks), view, shots, config, segments, progress);
                 }
-                return commit(kept(sources, progress), tracks, segments);
+                return commit(kept(sources, progress), tracks, segments, tracking.detections());
             }
         });
     }
@@ -152,7 +161,13 @@ public record VideoMatching(ArtifactStore store) {
                 }
                 List<Track> tracks = combination.apply(proposed, spill);
                 pair(VideoTracks.of(video, tracks), View.of(video, store), shots, config, segments, progress);
-                return commit(kept, tracks, segments);
+                return commit(
+                        kept,
+                        tracks,
+                        segments,
+                        parts.stream()
+                                .flatMap(part -> part.detections().stream())
+                                .findFirst());
             }
         });
         double seconds =
@@ -186,7 +201,8 @@ public record VideoMatching(ArtifactStore store) {
                     found.counts().segments(),
                     new StepStats(STEP, frames - reused, reused, time.seconds()),
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    found.detections());
         }
     }
 
@@ -197,14 +213,16 @@ public record VideoMatching(ArtifactStore store) {
             Optional<ArtifactRef> segments = store.present(stored.segments());
             return chunks.isEmpty() || tracks.isEmpty() || segments.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new StoredResult(chunks.get(), tracks.get(), segments.get(), stored.counts()));
+                    : Optional.of(new StoredResult(
+                            chunks.get(), tracks.get(), segments.get(), stored.counts(), stored.detections()));
         });
     }
 
-    private StoredResult commit(Iterable<ArtifactRef> kept, List<Track> tracks, JsonLines segments) {
+    private StoredResult commit(
+            Iterable<ArtifactRef> kept, List<Track> tracks, JsonLines segments, Optional<DetectionCounts> detections) {
         Counts counts = new Counts(VideoTracks.countMasks(tracks), tracks.size(), segments.count());
         return new StoredResult(
-                StoredJson.write(store, kept), JsonLines.store(store, tracks), segments.commit(), counts);
+                StoredJson.write(store, kept), JsonLines.store(store, tracks), segments.commit(), counts, detections);
     }
 
     private StoredResult keep(String key, StoredResult made) {

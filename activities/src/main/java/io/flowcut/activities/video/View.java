@@ -229,7 +229,10 @@ public final class View {
         for (TrackMask mask : track.masks()) {
             Rle pixels = inWhole(mask.mask(), first + mask.frame());
             if (pixels.area() > 0 || mask.mask().area() == 0) {
-                span(first + mask.frame()).forEach(frame -> whole.add(new TrackMask(frame, pixels, mask.score())));
+                int place = place(first + mask.frame());
+                TrackMask own = mask.with(pixels);
+                span(first + mask.frame())
+                        .forEach(frame -> whole.add((frame == place ? own : own.filledIn()).inFrame(frame)));
             }
         }
         return Optional.of(whole.build())
@@ -271,7 +274,8 @@ public final class View {
         for (TrackMask mask : track.masks()) {
             int frame = at(mask.frame());
             if (frame > last) {
-                masks.add(new TrackMask(frame, inView(mask.mask()), mask.score()));
+                boolean filled = mask.filled() && mask.frame() == place(frame);
+                masks.add(new TrackMask(frame, inView(mask.mask()), mask.score(), filled, mask.doubtful()));
                 last = frame;
             }
         }

@@ -308,6 +308,7 @@ final class SummaryWriter {
                 Stream.concat(info.warnings().stream(), doubts.stream().map(Doubt::warning))
                         .toList(),
                 doubts,
+                result.detections().orElse(null),
                 origin);
     }
 

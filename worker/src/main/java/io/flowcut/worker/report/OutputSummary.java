@@ -16,6 +16,7 @@ import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
+import io.flowcut.workflows.video.DetectionCounts;
 import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.FrameRange;
@@ -182,6 +183,7 @@ public record OutputSummary(
      * @param footage what is labelled of it, and what was detected
      * @param ignored the pixels that the user left out by a region or by areas to ignore; null where there are none
      * @param complete the frames in which a person says that no object is missing
+     * @param detections null unless a detector has labelled it
      * @param doubts why its labels may be wrong, the most severe first; {@code warnings} ends with the same in words
      */
     @JsonInclude(Include.NON_NULL)
@@ -208,6 +210,7 @@ public record OutputSummary(
 
             List<String> warnings,
             List<Doubt> doubts,
+            @Nullable DetectionCounts detections,
             @Nullable RecordedOrigin origin) {
         public Video {
             doubts = List.copyOf(doubts);

@@ -144,6 +144,7 @@ class HtmlReportTest {
                         List.of(),
                         List.of(),
                         List.of(),
+                        null,
                         null))
                 .toList();
         String digest = "0".repeat(64);

@@ -4,6 +4,7 @@ import io.flowcut.workflows.config.Settings.Section;
 import io.flowcut.workflows.config.Settings.Setting;
 import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
+import java.util.Map;
 
 /**
  * Which segments of label outputs become a training dataset, and how it is split.
@@ -60,5 +61,10 @@ public record AssemblyConfig(
     public AssemblyConfig {
         format = format == null ? "" : format;
         copy = copy == null ? "" : copy;
+    }
+
+    /** The settings for the labels of a detector. Its confidences have a threshold of their own, so only a minimum score that the user has changed applies. */
+    public AssemblyConfig forDetections() {
+        return minScore == DEFAULT.minScore ? Settings.with(this, Map.of("minScore", 0.0)) : this;
     }
 }

@@ -20,13 +20,17 @@ public record DetectorConfig(
         String model,
 
         @Setting(
-                value = "score that a track needs in at least one frame; weaker detections only continue tracks;"
+                value = "confidence from which a detection reaches the labels; weaker detections only continue tracks;"
                         + " 0 = the score in the detector's card",
                 min = 0,
                 max = 1)
         double minScore,
 
-        @Setting(value = "key frames a second, in which the detector runs; 0 = every frame", min = 0, max = 1000)
+        @Setting(
+                value =
+                        "key frames a second, in which the detector runs; 0 = every frame; -1 = every frame for a model that gives masks, and 5 for one that gives boxes",
+                min = -1,
+                max = 1000)
         double rate,
 
         @Setting(
@@ -49,7 +53,10 @@ public record DetectorConfig(
 
         @Added Optional<PythonModel> python)
         implements Strict {
-    public static final DetectorConfig DEFAULT = new DetectorConfig("", 0, 5, 1, false);
+    public static final DetectorConfig DEFAULT = new DetectorConfig("", 0, -1, 1, false);
+
+    /** The key frames a second for boxes, whose masks take SAM much longer than the detector takes. */
+    private static final double RATE_FOR_BOXES = 5;
 
     public DetectorConfig {
         sha256 = sha256 == null ? "" : sha256;
@@ -59,6 +66,18 @@ public record DetectorConfig(
     /** For a detector that is not in Python. */
     public DetectorConfig(String model, double minScore, double rate, int tiles, boolean withMotion) {
         this(model, minScore, rate, tiles, withMotion, "", Optional.empty());
+    }
+
+    /** These settings with a rate of 0 or more. */
+    public DetectorConfig withRateFor(boolean masks) {
+        return rate >= 0
+                ? this
+                : new DetectorConfig(model, minScore, masks ? 0 : RATE_FOR_BOXES, tiles, withMotion, sha256, python);
+    }
+
+    /** Whether the settings alone show that a detector runs in every frame. Only its card says whether an ONNX file gives masks. */
+    public boolean seesEveryFrame() {
+        return named() && withRateFor(python.filter(PythonModel::masks).isPresent()).rate == 0;
     }
 
     /** Whether a detector finds the objects. */

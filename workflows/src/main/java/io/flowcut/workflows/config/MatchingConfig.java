@@ -26,7 +26,8 @@ public record MatchingConfig(
         int relinkGap,
 
         @Setting(
-                value = "frames that a track must be seen in, or half of the video if that is fewer",
+                value =
+                        "frames that a track must be seen in, or half of the video if that is fewer. The default does not apply to a detector",
                 min = 1,
                 max = 10000)
         int minTrackFrames,
@@ -35,7 +36,8 @@ public record MatchingConfig(
         double minMaskScore,
 
         @Setting(
-                value = "score that a track must reach to be in annotations.json; it estimates the IoU with the object",
+                value =
+                        "score that a track must reach to be in annotations.json; it estimates the IoU with the object. The default does not apply to a detector",
                 min = 0,
                 max = 1)
         double minTrackScore)

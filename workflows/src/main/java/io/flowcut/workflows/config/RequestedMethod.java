@@ -3,6 +3,7 @@ package io.flowcut.workflows.config;
 import io.flowcut.workflows.TaskQueues;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -38,8 +39,7 @@ public record RequestedMethod(PipelineConfig config) {
     }
 
     /**
-     * The proposers that exclude each other, and by which workflows choose queues and windows. Histories replay by them, so no answer for existing
-     * settings may change. A proposer that only adds to these needs no constant.
+     * The proposers that exclude each other, and by which the queues of the shared steps are chosen. A proposer that only adds to these needs no constant.
      */
     public enum Proposer {
         MOTION,
@@ -157,10 +157,15 @@ public record RequestedMethod(PipelineConfig config) {
         return gpu ? TaskQueues.GPU : TaskQueues.CPU;
     }
 
-    /** Slow motion is not looked for if the user has chosen the stride, or if the proposer needs no motion. */
+    /**
+     * Slow motion is not looked for if the user has chosen the stride, or if the proposer needs no motion. A detector that runs in every frame gets the idle
+     * frames too, since it may find what hardly changes the pixels.
+     */
     public FootageConfig footage(FootageConfig ofVideo) {
+        FootageConfig footage =
+                config.detector().seesEveryFrame() ? Settings.with(ofVideo, Map.of("skipIdle", false)) : ofVideo;
         return config.flow().stride() > 1 || !(has(Proposer.MOTION) || has(Proposer.CUTS))
-                ? ofVideo.withoutAutoStride()
-                : ofVideo;
+                ? footage.withoutAutoStride()
+                : footage;
     }
 }

@@ -60,9 +60,11 @@ public interface VideoActivities {
             int segmentCount,
             StepStats stats,
             @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Naming> naming,
-            @Added Optional<VideoInfo> described) {
+            @Added Optional<VideoInfo> described,
+            @Added Optional<DetectionCounts> detections) {
         public MatchingResult {
             naming = naming == null ? Optional.empty() : naming;
+            detections = detections == null ? Optional.empty() : detections;
             described = described == null ? Optional.empty() : described;
         }
 
@@ -81,23 +83,42 @@ public interface VideoActivities {
                     shots,
                     naming,
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    detections);
         }
 
         public MatchingResult with(VideoInfo video) {
             return new MatchingResult(
-                    chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, naming, Optional.of(video));
+                    chunks,
+                    tracks,
+                    segments,
+                    maskCount,
+                    trackCount,
+                    segmentCount,
+                    stats,
+                    naming,
+                    Optional.of(video),
+                    detections);
         }
 
         public MatchingResult with(StepStats other) {
             return new MatchingResult(
-                    chunks, tracks, segments, maskCount, trackCount, segmentCount, other, naming, described);
+                    chunks,
+                    tracks,
+                    segments,
+                    maskCount,
+                    trackCount,
+                    segmentCount,
+                    other,
+                    naming,
+                    described,
+                    detections);
         }
 
         public MatchingResult with(Naming named) {
             Optional<Naming> given = Optional.of(named);
             return new MatchingResult(
-                    chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, given, described);
+                    chunks, tracks, segments, maskCount, trackCount, segmentCount, stats, given, described, detections);
         }
     }
 

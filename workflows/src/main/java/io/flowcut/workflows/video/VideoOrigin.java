@@ -52,6 +52,10 @@ public record VideoOrigin(
                 .removeIf(key ->
                         !DEFAULTS.containsKey(key) || OF_THE_JOB.matcher(key).matches());
         DEFAULTS.forEach(changed::remove);
+        if (!changed.containsKey("detector.model")) {
+            // Stored settings may have another default of it, which has no effect without a detector.
+            changed.remove("detector.rate");
+        }
         return changed;
     }
 

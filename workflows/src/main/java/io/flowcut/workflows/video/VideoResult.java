@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param naming empty where tracks were not named
  * @param plan how it was labelled; empty where a release without plans has labelled it, or has stored this result
  * @param origin empty until it is assembled into an output, and where a release up to 0.6.0 has done that
+ * @param detections present where a detector has labelled it
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record VideoResult(
@@ -29,13 +30,45 @@ public record VideoResult(
         List<Integer> shots,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Naming> naming,
         @Added Optional<VideoPlan> plan,
-        @Added Optional<VideoOrigin> origin) {
+        @Added Optional<VideoOrigin> origin,
+        @Added Optional<DetectionCounts> detections) {
     public VideoResult {
         stats = List.copyOf(stats);
         shots = List.copyOf(shots);
         naming = naming == null ? Optional.empty() : naming;
         plan = plan == null ? Optional.empty() : plan;
         origin = origin == null ? Optional.empty() : origin;
+        detections = detections == null ? Optional.empty() : detections;
+    }
+
+    /** A result that no detector has made. */
+    public VideoResult(
+            VideoInfo info,
+            ArtifactRef chunks,
+            ArtifactRef tracks,
+            ArtifactRef segments,
+            int maskCount,
+            int trackCount,
+            int segmentCount,
+            List<StepStats> stats,
+            List<Integer> shots,
+            Optional<Naming> naming,
+            Optional<VideoPlan> plan,
+            Optional<VideoOrigin> origin) {
+        this(
+                info,
+                chunks,
+                tracks,
+                segments,
+                maskCount,
+                trackCount,
+                segmentCount,
+                stats,
+                shots,
+                naming,
+                plan,
+                origin,
+                Optional.empty());
     }
 
     public String videoId() {
@@ -61,14 +94,15 @@ public record VideoResult(
                 shots,
                 naming,
                 plan,
-                origin);
+                origin,
+                detections);
     }
 
     /** The same video with other tracks, and the segments that these make. */
     public VideoResult with(
             ArtifactRef newTracks, ArtifactRef pairs, int masks, int count, int pairCount, Optional<Naming> named) {
         return new VideoResult(
-                info, chunks, newTracks, pairs, masks, count, pairCount, stats, shots, named, plan, origin);
+                info, chunks, newTracks, pairs, masks, count, pairCount, stats, shots, named, plan, origin, detections);
     }
 
     public VideoResult withDoubts(List<Doubt> doubts) {
@@ -88,7 +122,8 @@ public record VideoResult(
                 shots,
                 naming,
                 plan,
-                Optional.of(known));
+                Optional.of(known),
+                detections);
     }
 
     /** Present where an output has kept it from an earlier job. */
@@ -100,7 +135,19 @@ public record VideoResult(
     public VideoResult after(StepStats step) {
         List<StepStats> all = Stream.concat(stats.stream(), Stream.of(step)).toList();
         return new VideoResult(
-                info, chunks, tracks, segments, maskCount, trackCount, segmentCount, all, shots, naming, plan, origin);
+                info,
+                chunks,
+                tracks,
+                segments,
+                maskCount,
+                trackCount,
+                segmentCount,
+                all,
+                shots,
+                naming,
+                plan,
+                origin,
+                detections);
     }
 
     /** The result as it leaves its workflow: workers of any version may export and assemble it. */
@@ -118,6 +165,7 @@ public record VideoResult(
                 shots,
                 naming,
                 followed,
-                origin);
+                origin,
+                detections);
     }
 }

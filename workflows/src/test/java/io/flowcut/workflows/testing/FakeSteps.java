@@ -379,6 +379,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
                 count - 1,
                 stats,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.packed.FrameRow;
@@ -29,12 +30,14 @@ import org.jspecify.annotations.Nullable;
 public final class PackedDataset implements LabelledDataset {
     private final Location folder;
     private final PackedManifest manifest;
+    private final boolean hasConfidences;
     private final TableReader<MaskRow> masks;
     private final TableReader<FrameRow> frames;
 
     public PackedDataset(PackedFolder packed) {
         folder = packed.root();
         manifest = packed.manifest();
+        hasConfidences = Provenance.of(manifest.labelledBy()).hasDetector();
         masks = new TableReader<>(packed.files(), folder, manifest, MaskRow.TABLE);
         frames = new TableReader<>(packed.files(), folder, manifest, FrameRow.TABLE);
     }
@@ -119,9 +122,9 @@ public final class PackedDataset implements LabelledDataset {
                         folder.resolve(OutputNames.PACKED),
                         "has other videos or classes than " + OutputNames.MASK_TABLE + "; label again");
             }
-            // annotations.json has the scores of single masks only in checked tracks.
+            // annotations.json has the scores of single masks only in checked tracks, and in a detector's labels.
             track.add(
-                    row.checked()
+                    row.checked() || hasConfidences
                             ? row.mask()
                             : new TrackMask(row.mask().frame(), row.mask().mask(), row.score()));
         }

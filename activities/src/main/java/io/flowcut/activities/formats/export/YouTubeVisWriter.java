@@ -50,6 +50,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
 
     private final JsonGenerator json;
     private final Map<String, Integer> categoryIds = new HashMap<>();
+    private boolean hasConfidences;
     private boolean inAnnotations;
     private long videos;
     private long annotations;
@@ -84,7 +85,8 @@ public final class YouTubeVisWriter implements AutoCloseable {
      *
      * @param continued whether the track has an annotation in an earlier part of its video
      * @param continues whether it has one in a later part
-     * @param maskScores only of a checked track, in which the masks that a person gave or accepted have the score 1
+     * @param maskScores only of a detector's labels and of a checked track, in which the masks that a person gave or accepted have the score 1
+     * @param filledFrames the indices of the masks that FlowCut interpolated or copied from other frames
      */
     private record Annotation(
             long id,
@@ -104,7 +106,8 @@ public final class YouTubeVisWriter implements AutoCloseable {
             Iterable<@Nullable RunLengths> segmentations,
             Iterable<@Nullable Long> areas,
             Iterable<int @Nullable []> bboxes,
-            @Nullable Iterable<@Nullable Double> maskScores) {}
+            @Nullable Iterable<@Nullable Double> maskScores,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) int[] filledFrames) {}
 
     /** A mask as COCO and YouTube-VIS write it: [height, width] and compressed counts. */
     public record RunLengths(int[] size, String counts) {
@@ -131,6 +134,11 @@ public final class YouTubeVisWriter implements AutoCloseable {
         this.json = json;
         categories.forEach(category -> categoryIds.putIfAbsent(category.name(), category.id()));
         begin(json, info, categories);
+    }
+
+    /** Makes it write the score of each mask, also of tracks that nobody has checked. */
+    public void keepConfidences() {
+        hasConfidences = true;
     }
 
     /** Writes what COCO and YouTube-VIS have in common, up to the first video. */
@@ -273,7 +281,15 @@ public final class YouTubeVisWriter implements AutoCloseable {
                 byFrame(masks, part, mask -> RunLengths.of(mask.mask())),
                 byFrame(masks, part, mask -> mask.mask().area()),
                 byFrame(masks, part, mask -> mask.mask().boundingBox()),
-                checked == null ? null : byFrame(masks, part, TrackMask::score)));
+                checked == null && !hasConfidences ? null : byFrame(masks, part, TrackMask::score),
+                filledFrames(masks, part)));
+    }
+
+    private static int[] filledFrames(List<TrackMask> masks, FrameRange part) {
+        return masks.subList(TrackMask.before(masks, part.first()), TrackMask.before(masks, part.end())).stream()
+                .filter(mask -> mask.filled() && mask.mask().area() > 0)
+                .mapToInt(mask -> mask.frame() - part.first())
+                .toArray();
     }
 
     /** A value for each frame, made when it is written. */

@@ -34,6 +34,7 @@ public record MaskRow(
             required int32 height;
             required int32 width;
             required binary counts (STRING);
+            required boolean filled;
             """;
 
     public static final PackedTable<MaskRow> TABLE =
@@ -61,7 +62,8 @@ public record MaskRow(
                 .append("area", Math.toIntExact(pixels.area()))
                 .append("height", pixels.height())
                 .append("width", pixels.width())
-                .append("counts", pixels.compressed());
+                .append("counts", pixels.compressed())
+                .append("filled", mask.filled());
         if (named.score() != null) {
             row.add("class_score", named.score());
         }
@@ -73,6 +75,8 @@ public record MaskRow(
     private static MaskRow read(Group row) {
         Double classScore = row.getFieldRepetitionCount("class_score") == 0 ? null : row.getDouble("class_score", 0);
         Rle pixels = Rle.parse(row.getInteger("width", 0), row.getInteger("height", 0), row.getString("counts", 0));
+        TrackMask mask = new TrackMask(row.getInteger("frame", 0), pixels, row.getDouble("mask_score", 0));
+        boolean filled = row.getType().containsField("filled") && row.getBoolean("filled", 0);
         return new MaskRow(
                 row.getString("video", 0),
                 row.getInteger("track", 0),
@@ -80,6 +84,6 @@ public record MaskRow(
                 row.getDouble("score", 0),
                 row.getFieldRepetitionCount("parent") == 0 ? 0 : row.getInteger("parent", 0),
                 row.getBoolean("checked", 0),
-                new TrackMask(row.getInteger("frame", 0), pixels, row.getDouble("mask_score", 0)));
+                filled ? mask.filledIn() : mask);
     }
 }

@@ -77,7 +77,8 @@ public final class ParquetFiles {
                 first += groups.get(index++).getRowCount();
             }
             try (PageReadStore pages = reader.readRowGroup(index)) {
-                return new RowGroup<>(first, decode(pages, table));
+                return new RowGroup<>(
+                        first, decode(pages, reader.getFileMetaData().getSchema(), table));
             }
         } catch (FlowCutException e) {
             throw e;
@@ -90,10 +91,9 @@ public final class ParquetFiles {
         }
     }
 
-    private static <T> List<T> decode(PageReadStore pages, PackedTable<T> table) {
-        RecordReader<Group> records = new ColumnIOFactory()
-                .getColumnIO(table.schema())
-                .getRecordReader(pages, new GroupRecordConverter(table.schema()));
+    private static <T> List<T> decode(PageReadStore pages, MessageType columns, PackedTable<T> table) {
+        RecordReader<Group> records =
+                new ColumnIOFactory().getColumnIO(columns).getRecordReader(pages, new GroupRecordConverter(columns));
         List<T> rows = new ArrayList<>();
         while (rows.size() < pages.getRowCount()) {
             rows.add(table.decoder().apply(records.read()));

@@ -28,7 +28,7 @@ import java.util.function.IntToLongFunction;
 /** What a detector finds in the key frames of a chunk, or of a part of a shot. */
 public final class DetectStep implements FrameStep<DetectStep.Input> {
     /** To be raised whenever the same frames and detector give other detections. */
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
 
     /** Time stamps are rounded, in some containers to milliseconds. */
     private static final double ROUNDING = 0.001;
@@ -65,7 +65,7 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
         this.bytes = bytes;
     }
 
-    /** Key frames are the first frame of each period, and the last one of the video. They go by time, so that objects move about as far between any two. */
+    /** Key frames are the first frame of each period, and the last one of the video. They go by time, so that objects move about as far between any two. A frame that stands for a pause is one too. */
     public static DetectStep of(VideoInfo video, DetectorConfig config, Host host, Detector detector) {
         IntToDoubleFunction seconds = VideoIndex.seconds(video, host.store());
         IntToLongFunction period =
@@ -73,7 +73,8 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
         IntPredicate isKey = frame -> config.rate() == 0
                 || frame == 0
                 || frame == video.frames() - 1
-                || period.applyAsLong(frame) != period.applyAsLong(frame - 1);
+                || period.applyAsLong(frame) != period.applyAsLong(frame - 1)
+                || period.applyAsLong(frame + 1) > period.applyAsLong(frame) + 1;
         VideoInfo worked = WorkingFrames.of(video);
         // The image, a tile of it, and the input of the network.
         long bytes = 6L * worked.width() * worked.height() + (16 << 20);

@@ -67,7 +67,11 @@ public record DetectorFactory() implements Proposer.Factory {
     public Optional<Remedies> remedies() {
         return Optional.of(new Remedies(
                 List.of(new Remedy("a lower detector.minScore"), TILES),
-                List.of(Remedy.COUNT, new Remedy("a higher detector.rate")),
+                List.of(
+                        Remedy.COUNT,
+                        new Remedy(
+                                "--set detector.rate=0",
+                                (video, config) -> config.detector().seesEveryFrame())),
                 List.of(new Remedy("a higher detector.minScore"), new Remedy("another detector"))));
     }
 

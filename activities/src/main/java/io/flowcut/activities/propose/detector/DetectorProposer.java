@@ -8,6 +8,7 @@ import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.DetectorClasses;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.propose.api.DetectStep;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
@@ -20,6 +21,7 @@ import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.error.FlowCutException;
@@ -31,7 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Proposes what a detector finds in key frames. All its detections are stored, and the wanted ones are chosen from them. */
+/** Proposes what a detector finds. All its detections are stored, and the wanted ones are chosen from them. */
 public record DetectorProposer(PipelineConfig config, DetectorModel model, Segmenter segmenter) implements Proposer {
     static DetectorProposer of(PipelineConfig config, Networks networks) {
         ModelRuntime runtime = networks.runtime();
@@ -76,7 +78,8 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
 
     @Override
     public TrackingRules tracking() {
-        return TrackingRules.KEY_FRAMES.counting(config.fixed().count());
+        return TrackingRules.ofDetector(model.card().masks(), minScore())
+                .counting(config.fixed().count());
     }
 
     @Override
@@ -110,11 +113,15 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
 
     private double minScore() {
         double given = config.detector().minScore();
-        return given > 0 ? given : model.card().minScore();
+        return Scores.unchecked(given > 0 ? given : model.card().minScore());
+    }
+
+    private DetectorConfig detecting() {
+        return config.detector().withRateFor(model.card().masks());
     }
 
     private StepKey detections(VideoKeys keys, FrameRange chunk) {
-        return DetectStep.key(keys.video(), chunk, config.detector(), model.identity());
+        return DetectStep.key(keys.video(), chunk, detecting(), model.identity());
     }
 
     @Override
@@ -130,11 +137,11 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
         DetectionFilter filter = filter(wanted(store));
         StepKey detections = detections(keys, frames);
         List<Detector> opened = new ArrayList<>();
-        Supplier<DetectStep> detecting = () -> {
+        Supplier<DetectStep> step = () -> {
             opened.add(model.open().get());
-            return DetectStep.of(keys.video(), config.detector(), host, opened.get(0));
+            return DetectStep.of(keys.video(), detecting(), host, opened.get(0));
         };
-        StepStats stats = host.runner().run(detections, frames, detecting, store, progress);
+        StepStats stats = host.runner().run(detections, frames, step, store, progress);
         try (Records found = Records.open(store, detections)) {
             store.write(key(keys, frames).hex(), out -> {
                 for (int frame = 0; frame < frames.size(); frame++) {

@@ -155,7 +155,7 @@ class DetectionTest {
     }
 
     @Test
-    void theMinimumScoreOfAnyDetectorBecomesOneHalf() {
+    void wantedDetectionsKeepTheirConfidence() {
         for (double minScore : new double[] {0.4, 0.97}) {
             List<FrameObject> kept = new DetectionFilter(Map.of("car", "vehicle"), minScore)
                     .process(List.of(
@@ -169,7 +169,7 @@ class DetectionTest {
             assertThat(kept.get(0).score())
                     .as("1 is the score of a mask that a person checked")
                     .isStrictlyBetween(0.9, 1.0);
-            assertThat(kept.get(1).score()).isEqualTo(0.5);
+            assertThat(kept.get(1).score()).isEqualTo(minScore);
         }
     }
 
