@@ -289,7 +289,7 @@ public final class Publication {
                 new Outcomes(storage.artifacts()).labelled(next.result().outcomes());
         Commit.Masks masks = masks(storage.files(), base, staging, videos);
         staging.requireMasks(videos, masks, writer.progress());
-        OutputSummary summary = new SummaryWriter(writer, base, facts, next).stage(staging, report);
+        OutputSummary summary = new SummaryWriter(writer, facts, next).stage(staging, report);
         writer.commit(base, new OutputWriter.Next(staging, masks, next.manifest(), marks));
         return summary;
     }

@@ -140,7 +140,6 @@ public final class Revision {
                 assembled.manifest().withCorrections(corrections.after(checked).files()));
         new SummaryWriter(
                         writer,
-                        base,
                         facts,
                         new SummaryWriter.Labels(assembled.result(), manifest, staging.digests(writer.progress())))
                 .stage(staging, report);

@@ -10,7 +10,6 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.corrections.CompleteFrames;
 import io.flowcut.activities.corrections.Sample;
@@ -92,8 +91,7 @@ final class SummaryWriter {
         POSTPONED
     }
 
-    /** @param base the version before */
-    SummaryWriter(OutputWriter writer, OutputSnapshot base, SummaryFacts facts, Labels labels) {
+    SummaryWriter(OutputWriter writer, SummaryFacts facts, Labels labels) {
         this.facts = facts;
         this.labels = labels;
         output = writer.output();
