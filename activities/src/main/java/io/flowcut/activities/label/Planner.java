@@ -100,8 +100,8 @@ public record Planner(PipelineConfig config, List<Proposer> proposers, Optional<
             unfinished.add(Step.TRACKS.label());
         }
         if (!unfinished.isEmpty()) {
-            stages.add(shared(Step.CRF, Scope.WINDOW, unfinished));
-            matched.add(Step.CRF.label());
+            stages.add(shared(Step.REFINE, Scope.WINDOW, unfinished));
+            matched.add(Step.REFINE.label());
         }
         stages.add(shared(Step.MATCHING, Scope.VIDEO, matched));
         if (namesTracks) {
@@ -252,7 +252,7 @@ public record Planner(PipelineConfig config, List<Proposer> proposers, Optional<
         return switch (step) {
             case PROBE -> Stream.of(config.method().footage(config.footage()));
             case FLOW -> Stream.of(flow());
-            case CRF ->
+            case REFINE ->
                 Stream.<Record>concat(
                         segmenters().flatMap(segmenter -> segmenter.settings().stream()),
                         sam.stream().map(any -> config.outline()));

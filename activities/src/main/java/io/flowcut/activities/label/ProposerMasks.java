@@ -22,7 +22,7 @@ record ProposerMasks(List<Proposer> proposers) {
 
     /** Makes those that are not stored. */
     StepStats make(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
-        StepStats none = StepStats.timed(Step.CRF.label(), 0);
+        StepStats none = StepStats.timed(Step.REFINE.label(), 0);
         StepStats all = none;
         for (Proposer proposer : proposers) {
             Segmenter segmenter = proposer.segmenter();

@@ -179,7 +179,7 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
         if (name.equals(Step.FLOW.label())) {
             return flowModels.stream();
         }
-        return name.equals(Step.CRF.label())
+        return name.equals(Step.REFINE.label())
                 ? Stream.concat(
                         planner.segmenters().flatMap(segmenter -> segmenter.models().stream()),
                         planner.sam().map(sam -> sam.refiner().found().get().use()).stream())

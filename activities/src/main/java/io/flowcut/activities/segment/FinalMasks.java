@@ -37,6 +37,6 @@ public enum FinalMasks implements Segmenter {
 
     @Override
     public StepStats run(Proposals proposals, FrameRange chunk, Host host, StepProgress progress) {
-        return new StepStats(RequestedMethod.Step.CRF.label(), 0, chunk.size(), 0);
+        return new StepStats(RequestedMethod.Step.REFINE.label(), 0, chunk.size(), 0);
     }
 }

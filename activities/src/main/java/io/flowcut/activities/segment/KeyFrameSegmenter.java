@@ -120,7 +120,7 @@ public record KeyFrameSegmenter(
     @Override
     public StepKey key(Proposals proposals, FrameRange chunk) {
         String detections = proposals.objects().apply(chunk).hex();
-        StepKey key = StepKey.of(RequestedMethod.Step.CRF.label(), VERSION)
+        StepKey key = StepKey.of(RequestedMethod.Step.REFINE.label(), VERSION)
                 .input("key frames")
                 .input(detections)
                 .input(identity());

@@ -86,7 +86,7 @@ public record SamRefiner(OutlineConfig outline, Supplier<ModelFolder> found, Mod
                         refining,
                         host.store(),
                         progress)
-                .as(Step.CRF.label())
+                .as(Step.REFINE.label())
                 .with(List.of(found.get().use()));
     }
 

@@ -27,14 +27,14 @@ public record RequestedMethod(PipelineConfig config) {
         /** Makes the tracks from which SAM starts. */
         TRACKS,
         /** Makes the final masks, by a CRF and on request by SAM. */
-        CRF,
+        REFINE,
         MATCHING,
         EMBEDDINGS,
         CLASSES;
 
-        /** The name of the step in statistics. */
+        /** The name of the step in plans, statistics and keys. These are stored, so the refinement is still called crf. */
         public String label() {
-            return name().toLowerCase(Locale.ROOT);
+            return this == REFINE ? "crf" : name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -151,7 +151,7 @@ public record RequestedMethod(PipelineConfig config) {
             case PROBE, OBJECTS, TRACKS, MATCHING, CLASSES -> false;
             case FLOW, TOKENS -> config.flow().byNetwork() || has(Proposer.CUTS);
             case FEATURES, NCUT, PREDICT, DETECT, PROMPTS -> true;
-            case CRF -> config.outline().byNetwork() || has(Proposer.DETECTOR) || followsPrompts();
+            case REFINE -> config.outline().byNetwork() || has(Proposer.DETECTOR) || followsPrompts();
             case EMBEDDINGS -> config.classes().byText();
         };
         return gpu ? TaskQueues.GPU : TaskQueues.CPU;

@@ -112,7 +112,7 @@ final class HostSteps {
         Supplier<StepStats> refine = () -> anyHost(VideoActivities.class, queue(planned), chunk.config())
                 .to(summary("Segment with SAM", chunk))
                 .refineMasks(chunk);
-        runSingle(Step.CRF.label(), refine);
+        runSingle(Step.REFINE.label(), refine);
     }
 
     /** One activity that reads the store alone, and what that has lost no other host has. All its work counts under this name. */

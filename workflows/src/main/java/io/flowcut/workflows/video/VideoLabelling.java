@@ -135,7 +135,7 @@ final class VideoLabelling {
     }
 
     private VideoCheckpoint makeMasks(VideoCheckpoint state) {
-        Optional<Stage> masks = state.plan().stage(Step.CRF);
+        Optional<Stage> masks = state.plan().stage(Step.REFINE);
         if (masks.isEmpty()) {
             return state;
         }

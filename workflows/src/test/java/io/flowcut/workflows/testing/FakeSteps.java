@@ -283,7 +283,7 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
             if (asked.samTracks()) {
                 add.accept(Step.TRACKS, Scope.VIDEO);
             }
-            add.accept(Step.CRF, Scope.WINDOW);
+            add.accept(Step.REFINE, Scope.WINDOW);
         }
         add.accept(Step.MATCHING, Scope.VIDEO);
         if (asked.namesTracks()) {
