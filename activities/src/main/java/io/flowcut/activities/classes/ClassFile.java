@@ -36,6 +36,7 @@ import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.yaml.snakeyaml.Yaml;
@@ -323,9 +324,10 @@ public final class ClassFile {
                     && !cells.get(1).matches(NUMBER);
             return numbered ? cells.subList(1, 2) : cells;
         }
-        // Titles above a table have one cell.
+        // Titles above a table have one cell. The names of groups of columns leave cells empty, and none is a number.
         Row first = all.stream()
                 .filter(row -> filled(row).size() > 1)
+                .dropWhile(row -> isAboveHeadings(row, all))
                 .findFirst()
                 .filter(row -> row.headings().stream().anyMatch(NAME_COLUMNS::contains))
                 .orElse(all.get(0));
@@ -351,6 +353,16 @@ public final class ClassFile {
                 .findFirst()
                 .orElse(-1);
         return inOrder(rows, row -> row.cell(number), row -> row.cell(name));
+    }
+
+    private static boolean isAboveHeadings(Row row, List<Row> all) {
+        int next = all.indexOf(row) + 1;
+        return next < all.size()
+                && filled(row).size() < filled(all.get(next)).size()
+                && all.get(next).headings().stream().anyMatch(NAME_COLUMNS::contains)
+                && Stream.of(row, all.get(next))
+                        .flatMap(one -> one.cells().stream())
+                        .noneMatch(cell -> cell.matches(NUMBER));
     }
 
     private static List<String> filled(Row row) {

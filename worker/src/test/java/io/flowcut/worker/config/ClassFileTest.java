@@ -47,6 +47,8 @@ class ClassFileTest {
             classes.csv => red~label~blue => red/label/blue
             classes.csv => Name~"red, dark"~blue => red, dark/blue
             classes.csv => Our classes;;~;;~Colour;Class ID;Class name~#00f;2;blue~#f00;1;red => red/blue
+            classes.csv => Details,,Totals,~id,name,colour,count~0,ball,red,120~1,crate,blue,340 => ball/crate
+            classes.csv => Ours,,,~Class,,Totals,~id,name,colour,count~1,crate,blue,340~0,ball,red,120 => ball/crate
             classes.csv => Nr,Klasse~0,rot~1,blau => rot/blau
             classes.csv => blue,1~red,0 => red/blue
             classes.csv => red,900~blue,35 => red/blue
