@@ -1,7 +1,7 @@
 """Runs a detector in Python for FlowCut, which starts this file and talks to it through standard input and output.
 
 Each request and each answer is one line of JSON. The first request names the model. Each later one is followed by the
-pixels of a batch of images. This file needs only NumPy, and runs on Python 3.9 or newer.
+pixels of a batch of images. It needs only NumPy, and runs on Python 3.9 or newer.
 """
 
 from __future__ import annotations
@@ -20,9 +20,11 @@ import signal
 import sys
 import traceback
 import types
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, BinaryIO, NoReturn
+
+from flowcut_results import Batch, ContractError
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
@@ -31,12 +33,9 @@ if TYPE_CHECKING:
 GREETING = b"\nflowcut-host\n"
 
 PR_SET_PDEATHSIG = 1
+PR_SET_CHILD_SUBREAPER = 36
 
 PIP_NAMES = {"cv2": "opencv-python-headless", "PIL": "pillow", "sklearn": "scikit-learn", "skimage": "scikit-image"}
-
-
-class ContractError(Exception):
-    """The model does not give what FlowCut needs of it."""
 
 
 class Model:
@@ -115,7 +114,7 @@ class Model:
             raise ContractError(f"the function must return a list of results, but returns {type(results).__name__}")
         if len(results) != len(images):
             raise ContractError(f"the function returns {len(results)} results for {len(images)} images")
-        return {"results": [encode(result, images.shape[1:3], len(self.classes), self.floor) for result in results]}
+        return Batch(images.shape[1:3], self.classes, self.floor).encode(results)
 
     def describe(self, error: BaseException) -> str:
         """One line with the last place in the model's own code that an error has passed."""
@@ -135,7 +134,17 @@ class Model:
             if self.is_one_file and any(Path(self.file).with_name(one).exists() for one in (name, f"{name}.py")):
                 return f"; {as_folder}"
             return f"; install it with: {sys.executable} -m pip install {PIP_NAMES.get(name, name)}"
-        return f"; {as_folder}" if self.is_one_file and isinstance(error, FileNotFoundError) else ""
+        if self.is_one_file and (isinstance(error, FileNotFoundError) or self.names_file_beside_it()):
+            return f"; {as_folder}"
+        return ""
+
+    def names_file_beside_it(self) -> bool:
+        """Native libraries report a missing file with any type of error, so the code is searched for its name."""
+        nodes = ast.walk(ast.parse((self.folder / "model.py").read_bytes()))
+        texts = [node.value for node in nodes if isinstance(node, ast.Constant) and isinstance(node.value, str)]
+        return any(
+            os.path.isfile(Path(self.file).parent / text) and not os.path.exists(self.folder / text) for text in texts
+        )
 
 
 def is_list_of_names(value: object) -> bool:
@@ -166,85 +175,6 @@ def package_version(name: str) -> str:
         return str(module.get("__version__", "")) if "-packages" in str(module.get("__file__")) else ""
 
 
-def field(result: object, name: str) -> Any:
-    return without_torch(result.get(name) if isinstance(result, Mapping) else getattr(result, name, None))
-
-
-def without_torch(value: Any) -> Any:
-    """A tensor of PyTorch may lie on a GPU, and NumPy lacks its bfloat16."""
-    if not hasattr(value, "detach"):
-        return value
-    tensor = value.detach().cpu()
-    return (tensor.float() if tensor.is_floating_point() else tensor).numpy()
-
-
-def numbers(result: object, name: str, shape: tuple[int, ...]) -> NDArray[Any]:
-    """A field as finite numbers. A shape that begins with -1 allows any count."""
-    import numpy as np
-
-    value = field(result, name)
-    if value is None:
-        raise ContractError(f"a result of the type {type(result).__name__} has no {name}")
-    try:
-        array = np.asarray(value, dtype=np.float64)
-    except (TypeError, ValueError) as error:
-        raise ContractError(f"{name} is no array of numbers: {error}") from error
-    if array.size == 0 and shape[0] <= 0:
-        return array.reshape(0, *shape[1:])
-    if array.ndim == 0 or array.shape[1:] != shape[1:] or shape[0] not in (-1, len(array)):
-        raise ContractError(f"{name} has the shape {array.shape}, but must have {str(shape).replace('-1', 'N')}")
-    if not np.isfinite(array).all():
-        raise ContractError(f"{name} has a value that is not finite")
-    return array
-
-
-def encode(result: object, size: tuple[int, ...], classes: int, floor: float) -> dict[str, Any]:
-    """Checks the result of one image, and keeps the objects whose confidence reaches the floor."""
-    boxes = numbers(result, "xyxy", (-1, 4))
-    scores = numbers(result, "confidence", (len(boxes),))
-    ids = numbers(result, "class_id", (len(boxes),))
-    masks = field(result, "mask")
-    if masks is not None and not (hasattr(masks, "__len__") and len(masks) == len(boxes)):
-        raise ContractError(f"mask must have the shape {(len(boxes), *size)}, with one mask for each box")
-    objects = []
-    for index, box in enumerate(boxes.tolist()):
-        score, class_id = float(scores[index]), float(ids[index])
-        if not 0 <= score <= 1:
-            raise ContractError(f"confidence must be from 0 to 1, but is {score:g}")
-        if not (class_id.is_integer() and 0 <= class_id < classes):
-            raise ContractError(f"class_id must be a whole number from 0 to {classes - 1}, but is {class_id:g}")
-        if box[2] < box[0] or box[3] < box[1]:
-            raise ContractError(f"xyxy must be left, top, right and bottom, but is {box}")
-        if score >= floor:
-            runs = [] if masks is None else run_lengths(masks[index], size)
-            objects.append({"box": box, "score": score, "classId": int(class_id), "runs": runs})
-    return {"masks": masks is not None, "objects": objects}
-
-
-def run_lengths(given: object, size: tuple[int, ...]) -> list[int]:
-    """A mask in COCO's form, which counts down the columns. Transposing it would take longer than all the rest."""
-    import numpy as np
-
-    mask = np.asarray(without_torch(given))
-    if mask.shape != size or mask.dtype.kind not in "biuf":
-        raise ContractError(f"each mask must have the shape {size} of its image, but one is {mask.shape} {mask.dtype}")
-    if mask.dtype != bool:
-        mask = mask > 0.5
-    height, width = size
-    rows = np.flatnonzero(mask.any(axis=1))
-    if rows.size == 0:
-        return [height * width]
-    band = mask[rows[0] : rows[-1] + 1]
-    columns = np.flatnonzero(band.any(axis=0))
-    crop = band[:, columns[0] : columns[-1] + 1]
-    edges = np.empty((crop.shape[0] + 1, crop.shape[1]), dtype=bool)
-    edges[0], edges[-1] = crop[0], crop[-1]
-    np.not_equal(crop[1:], crop[:-1], out=edges[1:-1])
-    y, x = np.divmod(np.flatnonzero(edges), crop.shape[1])
-    changes = np.sort((x + columns[0]) * height + y + rows[0])
-    return np.diff(changes, prepend=0, append=height * width).tolist()
-
-
 def read_images(request: dict[str, int], requests: Any) -> NDArray[Any]:
     import numpy as np
 
@@ -259,7 +189,7 @@ def answer(answers: BinaryIO, model: Model, work: Callable[..., dict[str, Any]],
         content = work(*arguments)
     except (Exception, SystemExit) as error:
         traceback.print_exc()
-        content = {"error": model.describe(error), "breaksContract": isinstance(error, ContractError)}
+        content = {"error": model.describe(error), "image": error.image if isinstance(error, ContractError) else None}
     sys.stdout.flush()
     answers.write(json.dumps(content).encode() + b"\n")
     answers.flush()
@@ -268,8 +198,11 @@ def answer(answers: BinaryIO, model: Model, work: Callable[..., dict[str, Any]],
 def serve() -> None:
     # From here on, whatever the model or its native libraries print goes to standard error, and they read nothing.
     requests, answers = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
-    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    nothing = os.open(os.devnull, os.O_RDWR)
+    os.dup2(nothing, 0)
     os.dup2(2, 1)
+    # FlowCut would wait for a dead model for as long as a process that it has forked holds the pipes open.
+    os.register_at_fork(after_in_child=lambda: [os.dup2(nothing, pipe.fileno()) for pipe in (requests, answers)])
     # A larger pipe takes fewer switches between the processes. Only Linux has this, and it may refuse the size.
     with contextlib.suppress(AttributeError, OSError):
         fcntl.fcntl(requests, fcntl.F_SETPIPE_SZ, 1 << 20)
@@ -280,6 +213,22 @@ def serve() -> None:
     answer(answers, model, model.load, first["device"], first["words"])
     while line := requests.readline():
         answer(answers, model, model.detect, read_images(json.loads(line), requests))
+
+
+def end_orphans() -> None:
+    """Ends the processes that have left the model's group. On Linux, they become children of this one."""
+    while orphans := [int(process.name) for process in Path("/proc").glob("[0-9]*") if is_child(process)]:
+        for orphan in orphans:
+            os.kill(orphan, signal.SIGKILL)
+            os.waitpid(orphan, 0)
+
+
+def is_child(process: Path) -> bool:
+    try:
+        return int((process / "stat").read_bytes().rpartition(b")")[2].split()[1]) == os.getpid()
+    except OSError:
+        # It has ended meanwhile, or belongs to another user.
+        return False
 
 
 def supervise(child: int) -> NoReturn:
@@ -293,12 +242,15 @@ def supervise(child: int) -> NoReturn:
     pipe = select.poll()
     pipe.register(0, select.POLLHUP)
     ended = status = 0
-    while not (ended or stop or pipe.poll(100)):
-        ended, status = os.waitpid(child, os.WNOHANG)
+    while not (ended == child or stop or pipe.poll(0 if ended else 100)):
+        ended, status = os.waitpid(-1, os.WNOHANG)
     with contextlib.suppress(ProcessLookupError):
         os.killpg(child, signal.SIGKILL)
-    if not ended:
+    if ended != child:
+        # The model itself may have left its group.
+        os.kill(child, signal.SIGKILL)
         _, status = os.waitpid(child, 0)
+    end_orphans()
     shutil.rmtree(Path(__file__).parent, ignore_errors=True)
     code = os.waitstatus_to_exitcode(status)
     os._exit(code if code >= 0 else 128 - code)
@@ -308,6 +260,8 @@ def main() -> None:
     # Ctrl-C on a terminal is for FlowCut, which lets the running batch finish.
     with contextlib.suppress(PermissionError):
         os.setsid()
+    if sys.platform == "linux":
+        ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1)
     child = os.fork()
     # Both processes make the child the leader of a group, so that it is one whichever of them runs first.
     with contextlib.suppress(ProcessLookupError, PermissionError):

@@ -188,7 +188,7 @@ class PythonModelRunTest {
     }
 
     @Test
-    void aWrongResultFailsTheJobAtItsFirstVideoButAnExceptionCostsOnlyItsVideo() throws IOException {
+    void aWrongResultOrAnExceptionCostsOnlyItsVideo() throws IOException {
         Path videos = Files.createDirectory(folder.resolve("videos"));
         for (int i = 0; i < 3; i++) {
             Files.move(Outputs.clip(folder.resolve("clip-" + i), 4 + i), videos.resolve("video-" + i));
@@ -196,13 +196,13 @@ class PythonModelRunTest {
         Object[] command = {
             "label", videos, "--out", out, "--detector", model, "--classes=cat", "--set=dataset.parallelism=1"
         };
-        write("if not is_test_image: note('wrong result'); return []");
+        write("if not is_test_image and first_time('wrong result'): return []");
 
         Outputs.Run wrong = run(command);
 
-        assertThat(wrong.exitCode()).isOne();
-        assertThat(wrong.err()).contains("flowcut: " + model + ":21: the function returns 0 results");
-        assertThat(noted(journal, "wrong")).hasSize(1);
+        assertThat(wrong.exitCode()).isEqualTo(3);
+        assertThat(wrong.out() + wrong.err()).contains(model + ":21: the function returns 0 results");
+        assertThat(output("run.json").at("/counts/skippedVideos").asInt()).isOne();
 
         write("assert is_test_image or not first_time('fault')");
 

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 /** A Python process that runs {@code flowcut_host.py}, and the pipes to it. It ends with this process, however that ends. Not thread-safe, except for {@link #close}. */
 final class ModelProcess implements AutoCloseable {
     private static final String HOST = "flowcut_host.py";
+    private static final List<String> HOST_FILES = List.of(HOST, "flowcut_results.py");
     private static final String GREETING = "flowcut-host";
 
     /** Java copies what it writes into a native buffer, and one of this size stays in the CPU's cache. */
@@ -62,8 +63,10 @@ final class ModelProcess implements AutoCloseable {
     /** A model of one file runs in an empty folder, so that it cannot come to depend on a file which its digest leaves out. */
     private Path unpack(PythonSource source) {
         try {
-            byte[] host = Resources.toByteArray(Resources.getResource(ModelProcess.class, "/python/" + HOST));
-            Files.write(work.path().resolve(HOST), host);
+            for (String name : HOST_FILES) {
+                byte[] code = Resources.toByteArray(Resources.getResource(ModelProcess.class, "/python/" + name));
+                Files.write(work.path().resolve(name), code);
+            }
             if (!source.isOneFile()) {
                 return source.path();
             }

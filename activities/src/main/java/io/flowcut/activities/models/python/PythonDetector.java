@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.architecture.Texture;
 import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.detector.FaultyResult;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.EngineFailures;
 import io.flowcut.activities.models.store.DetectorCard;
@@ -17,10 +18,12 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +40,7 @@ public final class PythonDetector implements Detector {
     private final String digest;
     private final List<String> words;
     private final BatchSize batch = new BatchSize("images", LARGEST_BATCH);
+    private final Set<String> warned = new HashSet<>();
 
     private volatile @Nullable ModelProcess process;
     private volatile @Nullable Loaded loaded;
@@ -73,6 +77,11 @@ public final class PythonDetector implements Detector {
         return Optional.ofNullable(loaded);
     }
 
+    /** What has been logged about its results, each of them once. */
+    synchronized Set<String> warnings() {
+        return Set.copyOf(warned);
+    }
+
     /** Loads it, and runs it on a generated image. */
     public Gives test() {
         RgbImage image = new Texture(640, 360).part(0, 0, 640, 360, /* blueFirst= */ false);
@@ -97,23 +106,45 @@ public final class PythonDetector implements Detector {
 
     private synchronized JsonNode run(List<RgbImage> images, String doing) {
         ModelProcess running = process;
-        if (running == null || !running.isAlive()) {
-            running = load();
-        }
-        RgbImage first = images.get(0);
-        Map<String, Integer> request = Map.of("count", images.size(), "height", first.height(), "width", first.width());
-        JsonNode answer = running.exchange(request, images, doing);
+        boolean fresh = running == null || !running.isAlive();
+        JsonNode answer = exchange(running == null || fresh ? load() : running, images, doing);
         if (!answer.has("error")) {
+            answer.path("warnings")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .filter(warned::add)
+                    .forEach(warning -> log.warn("{}: {}", source.main(), warning));
             return answer.path("results");
         }
-        // An exception may be due to one frame, while a wrong result shows that the model is unfit for any video.
-        boolean unfit = answer.path("breaksContract").asBoolean();
-        FlowCutException failure = failure(answer, unfit ? ErrorType.MISSING_MODEL : ErrorType.BAD_MODEL, doing);
-        if (failure.type() == ErrorType.DEVICE) {
-            // After a CUDA error, every further call of that process fails.
+        if (answer.hasNonNull("image")) {
+            throw new FaultyResult(
+                    answer.path("error").asText(), answer.path("image").asInt());
+        }
+        FlowCutException failure = failure(answer, ErrorType.BAD_MODEL, doing);
+        boolean exhausted = failure.type() == ErrorType.OUT_OF_MEMORY && images.size() == 1;
+        if (exhausted || failure.type() == ErrorType.DEVICE) {
+            // After a CUDA error, or once a leak has filled the memory, every further call of that process fails.
             unload();
         }
+        if (exhausted && !fresh) {
+            log.warn("{}: out of memory with one image, so it is loaded again; does it leak memory?", source.main());
+            return run(images, doing);
+        }
         throw failure;
+    }
+
+    private JsonNode exchange(ModelProcess running, List<RgbImage> images, String doing) {
+        RgbImage first = images.get(0);
+        Map<String, Integer> request = Map.of("count", images.size(), "height", first.height(), "width", first.width());
+        try {
+            return running.exchange(request, images, doing);
+        } catch (FlowCutException e) {
+            if (!closed) {
+                // A batch that is too large also shows as a timeout, or as a process that the kernel kills.
+                batch.halve(images.size(), source.main() + " has crashed or timed out");
+            }
+            throw e;
+        }
     }
 
     private ModelProcess load() {
@@ -199,7 +230,7 @@ public final class PythonDetector implements Detector {
         return (int) Math.rint(Math.max(0, Math.min(length, edge.asDouble())));
     }
 
-    /** It is halved for as long as this model stays loaded whenever memory runs out. */
+    /** It is halved whenever memory runs out or the process crashes, and stays so when the model is loaded again. */
     @Override
     public BatchSize batch() {
         return batch;

@@ -59,11 +59,17 @@ public final class BatchSize {
                 if (!full || slice.size() == 1) {
                     throw e;
                 }
-                int half = slice.size() / 2;
-                size.accumulateAndGet(half, Math::min);
-                log.warn("out of memory with {} {} at a time; going on with {}", slice.size(), what, half);
+                halve(slice.size(), "out of memory");
             }
         }
         return results;
+    }
+
+    /** Keeps all later batches to half of one that has failed, unless that had only one item. */
+    public void halve(int failed, String cause) {
+        if (failed > 1) {
+            size.accumulateAndGet(failed / 2, Math::min);
+            log.warn("{} with {} {} at a time; going on with {}", cause, failed, what, failed / 2);
+        }
     }
 }

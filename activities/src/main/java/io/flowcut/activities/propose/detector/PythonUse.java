@@ -3,6 +3,7 @@ package io.flowcut.activities.propose.detector;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.detector.FaultyResult;
 import io.flowcut.activities.models.python.PythonDetector;
 import io.flowcut.activities.models.python.PythonModels;
 import io.flowcut.activities.models.runtime.BatchSize;
@@ -13,7 +14,6 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PythonModel;
-import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
 
@@ -50,11 +50,14 @@ final class PythonUse implements Detector {
     @Override
     public List<List<FrameObject>> detectAll(List<RgbImage> images) {
         List<List<FrameObject>> found = lease.model().detectAll(images);
-        if (planned.masks() && found.stream().flatMap(List::stream).anyMatch(FrameObject::boxOnly)) {
-            throw FlowCutException.missingModel(
-                    config.model(),
-                    "gives boxes without masks; give masks in every result, or in none and run: flowcut models add facebook/"
-                            + KeyFrameSegmenter.DEFAULT_SAM);
+        for (int image = 0; planned.masks() && image < found.size(); image++) {
+            if (found.get(image).stream().anyMatch(FrameObject::boxOnly)) {
+                throw new FaultyResult(
+                        config.model()
+                                + ": gives boxes without masks; give masks in every result, or in none and run: flowcut models add facebook/"
+                                + KeyFrameSegmenter.DEFAULT_SAM,
+                        image);
+            }
         }
         return found;
     }

@@ -154,16 +154,69 @@ class PythonDetectorTest {
             [dict(boxes=[])] | a result of the type dict has no xyxy
             [dict(xyxy=[1, 2, 3, 4], confidence=[1], class_id=[0])] | xyxy has the shape (4,), but must have (N, 4)
             [dict(xyxy=[[1, 2, 3, 4]], confidence=[], class_id=[0])] | confidence has the shape (0,), but must have (1,)
-            [dict(xyxy=[[1, 2, 3, 4]], confidence=[87], class_id=[0])] | confidence must be from 0 to 1, but is 87
-            [dict(xyxy=[[1, 2, 3, 4]], confidence=[np.nan], class_id=[0])] | confidence has a value that is not finite
-            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[2])] | class_id must be a whole number from 0 to 1, but is 2
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[87], class_id=[0])] | confidence must be from 0 to 1, but is 87; is it in percent
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[np.nan], class_id=[0])] | confidence is None or NaN
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[2])] | class_id must be a whole number from 0 to 1, but is 2; does the model count from 1?
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[None])] | class_id is None or NaN
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[1], data=dict(class_name=["cat"]))] | class_id 1 is 'dog' in the classes, but its class_name is 'cat'
+            [dict(xyxy=[[1, 2, 3, np.nan]], confidence=[1], class_id=[0])] | xyxy has a value that is not finite
+            [dict(xyxy=[[0.1, 0.2, 0.3, 0.4]], confidence=[1], class_id=[0])] | xyxy must be in pixels
+            [dict(xyxy=[[0, 0, 80, 30]] * 4, confidence=[1] * 4, class_id=[0] * 4, mask=np.ones((4, 50, 80)))] | masks lie partly outside their boxes
             [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=["cat"])] | class_id is no array of numbers
-            [dict(xyxy=[[9, 9, 3, 4]], confidence=[1], class_id=[0])] | xyxy must be left, top, right and bottom
+            [dict(xyxy=[[9, 9, 3, 4]], confidence=[1], class_id=[0])] | xyxy must be left, top, right and bottom, but is [9.0, 9.0, 3.0, 4.0]; is it x, y, width, height?
             [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[0], mask=np.ones((50, 80)))] | mask must have the shape (1, 50, 80)
-            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[0], mask=np.ones((1, 80, 50)))] | each mask must have the shape (50, 80)
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[0], mask=np.ones((1, 80, 50)))] | mask must have the shape (50, 80)
             """)
     void aWrongResultNamesTheFileTheLineAndTheCause(String results, String cause) throws IOException {
-        assertFails(returning(results), ErrorType.MISSING_MODEL).hasMessageStartingWith(file + ":3: " + cause);
+        assertFails(returning(results), ErrorType.BAD_MODEL).hasMessageStartingWith(file + ":3: " + cause);
+    }
+
+    @Test
+    void weakFaultyDetectionsAreLeftOutAndLogitsAreReadAsSuch() throws IOException {
+        PythonDetector detector = returning("[dict(xyxy=[[np.nan] * 4, [0, 0, 9, 9], [0, 0, 80, 50]],"
+                + " confidence=[0.001, 0.07, 0.9], class_id=[0, None, 1], tracker_id=[1, 2, 3], metadata={},"
+                + " mask=[np.where(np.arange(80) < 10, 0.25, -8) * np.ones((50, 1))] * 3)]");
+
+        assertThat(detector.detectAll(IMAGE).get(0))
+                .extracting(one -> one.mask().box(), FrameObject::category)
+                .containsExactly(tuple(new Box(0, 0, 10, 50), "dog"));
+        detector.detectAll(IMAGE);
+        assertThat(detector.warnings())
+                .containsExactlyInAnyOrder(
+                        "FlowCut ignores the field tracker_id of its results",
+                        "weak detections with a faulty class_id are left out",
+                        "mask has negative values, so it is read as logits, which are above 0 inside the object");
+    }
+
+    @Test
+    void aFileThatANativeLibraryMissesBesideTheCodeGetsTheAdviceToUseAFolder() throws IOException {
+        Files.writeString(folder.resolve("best.onnx"), "");
+
+        assertFails(of("WEIGHTS = 'best.onnx'\nraise RuntimeError('cannot load')"), ErrorType.MISSING_MODEL)
+                .hasMessageEndingWith("must be a folder with model.py");
+    }
+
+    @Test
+    void aModelThatHasLeakedItsMemoryIsLoadedAgainWithinTheCall() throws IOException {
+        PythonDetector detector =
+                square("load.calls = getattr(load, 'calls', 0) + 1; assert load.calls < 2, 'out of memory'");
+        detector.detectAll(IMAGE);
+
+        assertThat(detector.detectAll(IMAGE).get(0)).hasSize(1);
+        assertThat(noted(journal, "load")).hasSize(2);
+        assertFails(square("raise MemoryError"), ErrorType.OUT_OF_MEMORY);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aCrashEndsAChildInAnotherSessionAndHalvesLaterBatches() throws IOException {
+        PythonDetector detector = square(
+                "if first_time('crash'): note(f'child {os.fork() or os.setsid() or time.sleep(60)}'); time.sleep(0.2); os.kill(os.getpid(), 9)");
+
+        assertThatThrownBy(() -> detector.detectAll(Collections.nCopies(8, IMAGE.get(0))))
+                .hasMessageContaining("SIGKILL");
+        assertThat(noted(journal, "child")).hasSize(1).noneMatch(PythonModelFiles::runs);
+        assertThat(detector.batch().size()).isEqualTo(4);
     }
 
     @ParameterizedTest
