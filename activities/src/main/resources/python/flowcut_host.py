@@ -11,6 +11,7 @@ import contextlib
 import ctypes
 import fcntl
 import importlib.metadata
+import importlib.util
 import json
 import os
 import platform
@@ -18,6 +19,7 @@ import select
 import shutil
 import signal
 import sys
+import sysconfig
 import traceback
 import types
 from collections.abc import Callable
@@ -35,7 +37,41 @@ GREETING = b"\nflowcut-host\n"
 PR_SET_PDEATHSIG = 1
 PR_SET_CHILD_SUBREAPER = 36
 
+# Files of the system, of installed packages and of their settings are no part of a model.
+FOREIGN_FOLDERS = ("/proc/", "/sys/", "/dev/", "/etc/", "/usr/share/", sysconfig.get_path("stdlib") + "/")
+FOREIGN_NAMES = ("/site-packages/", "/dist-packages/", "/.config/")
+MOST_FILES = 1000
+
 PIP_NAMES = {"cv2": "opencv-python-headless", "PIL": "pillow", "sklearn": "scikit-learn", "skimage": "scikit-image"}
+
+
+class OutsideFiles:
+    """The files that Python opens for a model and that its digest leaves out, such as weights at an absolute path."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = f"{folder}/"
+        self.read: set[str] = set()
+        self.written: set[str] = set()
+        sys.addaudithook(self.note)
+
+    def note(self, event: str, arguments: tuple[Any, ...]) -> None:
+        if event != "open" or not isinstance(arguments[0], (str, bytes, os.PathLike)):
+            return
+        file = os.path.abspath(os.fsdecode(arguments[0]))
+        if file.startswith(FOREIGN_FOLDERS) or any(name in file for name in FOREIGN_NAMES):
+            return
+        if "/__pycache__/" in file:
+            # Python does not open a module's source while its compiled form is up to date.
+            with contextlib.suppress(ValueError):
+                file = importlib.util.source_from_cache(file)
+        is_in_digest = file.startswith(self.folder) and "/." not in file[len(self.folder) - 1 :]
+        files = self.read if arguments[2] & os.O_ACCMODE == os.O_RDONLY else self.written
+        if not is_in_digest and len(files) < MOST_FILES:
+            files.add(file)
+
+    def inputs(self) -> list[str]:
+        """A file that the model also writes is its log or its cache."""
+        return sorted(self.read - self.written)
 
 
 class Model:
@@ -48,6 +84,7 @@ class Model:
         self.is_one_file: bool = request["oneFile"]
         self.floor: float = request["floor"]
         self.classes: list[str] = []
+        self.outside = OutsideFiles(self.folder)
         self.function: Callable[[list[NDArray[Any]]], Any] | None = None
         # The line that is blamed for a wrong result, which has no traceback.
         self.place = self.file
@@ -114,7 +151,8 @@ class Model:
             raise ContractError(f"the function must return a list of results, but returns {type(results).__name__}")
         if len(results) != len(images):
             raise ContractError(f"the function returns {len(results)} results for {len(images)} images")
-        return Batch(images.shape[1:3], self.classes, self.floor).encode(results)
+        encoded = Batch(images.shape[1:3], self.classes, self.floor).encode(results)
+        return {**encoded, "files": self.outside.inputs()}
 
     def describe(self, error: BaseException) -> str:
         """One line with the last place in the model's own code that an error has passed."""

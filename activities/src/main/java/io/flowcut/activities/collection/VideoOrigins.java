@@ -9,6 +9,7 @@ import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.PythonModel;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
@@ -39,6 +40,11 @@ public final class VideoOrigins {
                 .definitions()
                 .filter(any -> config.classes().clusters() == 0)
                 .ifPresent(classes -> asked.put("classes", classes.sha256()));
+        config.detector()
+                .python()
+                .map(PythonModel::revision)
+                .filter(revision -> !revision.isEmpty())
+                .ifPresent(revision -> asked.put("revision", revision));
         ofTheJob = Json.text(asked);
     }
 

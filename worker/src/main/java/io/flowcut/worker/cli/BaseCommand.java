@@ -112,10 +112,10 @@ abstract class BaseCommand implements Callable<Integer> {
     final FlowCutConfig withModel(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
         RegisteredModels registry = new RegisteredModels(environment());
         // This comes first, so that no code is run which the registry has sent.
-        FlowCutConfig allowed = PythonPinning.allowNamed(given);
+        FlowCutConfig allowed = PythonPinning.allowNamed(given, store);
         FlowCutConfig fetched =
                 registry.forLabelling(allowed, model -> fetch(registry, model, store.apply(given.storage())));
-        return UnknownClasses.cover(ModelPaths.resolve(fetched), this::note);
+        return UnknownClasses.cover(ModelPaths.resolve(fetched, store), this::note);
     }
 
     /** Replaces the model that a training starts from by a copy of its version, if it is one of MLflow's registry. */

@@ -2,8 +2,10 @@ package io.flowcut.worker.config;
 
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.models.trained.ModelDescription;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Turns the names that users give to models into what every worker understands. */
@@ -11,8 +13,8 @@ public final class ModelPaths {
     private ModelPaths() {}
 
     /** The settings with the folder of their trained model, or with the digest of their detector in Python. */
-    public static FlowCutConfig resolve(FlowCutConfig given) {
-        return PythonPinning.pin(withTrainedFolder(given));
+    public static FlowCutConfig resolve(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
+        return PythonPinning.pin(withTrainedFolder(given), store);
     }
 
     /** Users may name a trained model by one of its files, or by the output of its training. Workers get its folder. */

@@ -2,6 +2,8 @@ package io.flowcut.worker.config;
 
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.models.python.ModelRevisions;
+import io.flowcut.activities.models.python.PythonModels;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.workflows.error.FlowCutException;
@@ -21,17 +23,26 @@ public record PythonCatalog(FileSystem files, Location folder) {
                         files, Location.of(uri).resolve("models").resolve("python")));
     }
 
-    /** Lists the models of a worker that starts. The worker can do its steps without that, so a failure is only logged. */
+    /** Lists the models of a worker that starts, and checks whether their weights have changed. The worker can do its steps without that, so a failure is only logged. */
     public static void announce(FlowCutConfig worker, FileSystem files) {
         try {
             PythonCatalog catalog = of(worker.storage(), files).orElseThrow();
-            for (ModelFolder model : worker.models().inPython().added()) {
+            PythonModels models = worker.models().inPython();
+            for (ModelFolder model : models.added()) {
                 catalog.addByDigest(model.card());
                 catalog.write(catalog.ofName(model.path().getFileName().toString()), model.card());
             }
+            ModelRevisions revisions =
+                    new ModelRevisions(files, Location.of(worker.storage().uri()));
+            for (ModelFolder model : models.added()) {
+                revisions.check(
+                        models.python(),
+                        model.pythonSource(),
+                        model.card().sha256().orElseThrow());
+            }
         } catch (FlowCutException e) {
             LoggerFactory.getLogger(PythonCatalog.class)
-                    .warn("this worker's models in Python are not listed in the store: {}", e.getMessage());
+                    .warn("this worker's models in Python are not listed or checked in the store: {}", e.getMessage());
         }
     }
 

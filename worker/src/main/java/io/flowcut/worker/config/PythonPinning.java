@@ -4,10 +4,14 @@ import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.classes.ClassDefinitions.Definition;
 import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.classes.DetectorClasses;
+import io.flowcut.activities.models.python.ModelRevisions;
 import io.flowcut.activities.models.python.PythonDetector.Gives;
+import io.flowcut.activities.models.python.PythonModels;
 import io.flowcut.activities.models.python.TestedModel;
 import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCache;
@@ -27,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Binds a job to one version of a detector in Python before it begins: its settings get the model's digest, and all that planning has to know of it. */
 public final class PythonPinning {
@@ -35,40 +40,43 @@ public final class PythonPinning {
     private final FileSystem files;
     private final ModelCache cache;
     private final Optional<PythonCatalog> catalog;
+    private final ModelRevisions revisions;
 
-    private PythonPinning(FlowCutConfig config, FileSystem files) {
+    private PythonPinning(FlowCutConfig config, FileSystem files, StorageOptions store) {
         this.config = config;
         this.files = files;
         detector = config.pipeline().detector();
         cache = config.models().open();
         catalog = PythonCatalog.of(config.storage(), files);
+        revisions = new ModelRevisions(files, Location.of(store.uri()));
     }
 
     /**
      * Loads and tests the model that the user of a command has named, and allows this process to run it. Only a command may call this, with its own settings.
      *
+     * @param store the artifact store of the job, given its settings
      * @throws FlowCutException that names the file, the line and the cause
      */
-    public static FlowCutConfig allowNamed(FlowCutConfig given) {
+    public static FlowCutConfig allowNamed(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
         if (!given.pipeline().detector().named()) {
             return given;
         }
         try (AnyFiles files = new AnyFiles(given.storage().options(""))) {
-            return new PythonPinning(given, files).allowNamed();
+            return new PythonPinning(given, files, store.apply(given.storage())).allowNamed();
         }
     }
 
     /**
-     * The settings with the digest and the description of their detector, if that is in Python. It runs no code.
+     * The settings with the digest and the description of their detector, if that is in Python. It runs no code but that of a model in this process's cache.
      *
      * @throws FlowCutException when the settings name a Python file that is not known
      */
-    static FlowCutConfig pin(FlowCutConfig given) {
+    static FlowCutConfig pin(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
         if (!given.pipeline().detector().named()) {
             return given;
         }
         try (AnyFiles files = new AnyFiles(given.storage().options(""))) {
-            PythonPinning pinning = new PythonPinning(given, files);
+            PythonPinning pinning = new PythonPinning(given, files, store.apply(given.storage()));
             return pinning.findCard().map(pinning::pinned).orElse(given);
         }
     }
@@ -85,7 +93,7 @@ public final class PythonPinning {
             return config;
         }
         requireDigest(source.get());
-        TestedModel tested = config.models().inPython().test(source.get(), words());
+        TestedModel tested = config.models().inPython().test(source.get(), words(), revisions);
         catalog.ifPresent(shared -> shared.addByDigest(card(tested)));
         return config.with(config.models().allowing(tested))
                 .with("detector.model", file.map(one -> one.path().toString()).orElse(detector.model()))
@@ -174,10 +182,20 @@ public final class PythonPinning {
                 card.takesWords(),
                 card.masks(),
                 card.minScore(),
-                card.packages().orElse(""));
+                card.packages().orElse(""),
+                revision(model.sha256().orElseThrow()));
         DetectorConfig bound =
                 Settings.with(detector, Map.of("sha256", model.sha256().orElseThrow(), "python", Optional.of(python)));
         return config.with(Settings.with(config.pipeline(), Map.of("detector", bound)));
+    }
+
+    /** A model that the command has named was checked when it was tested. One that this process lacks was checked by the last worker to start. */
+    private String revision(String digest) {
+        PythonModels models = config.models().inPython();
+        return models.added(digest)
+                .filter(any -> models.named().isEmpty())
+                .map(model -> revisions.check(models.python(), model.pythonSource(), digest))
+                .orElseGet(() -> revisions.current(digest));
     }
 
     private List<Definition> wanted() {

@@ -98,7 +98,8 @@ public class StandardPipeline implements Pipeline {
         // A GPU that is asked for is looked for at once; auto waits for the first network.
         ModelRuntime runtime = new ModelRuntime(models.open(), models.device(), models.threads());
         log("models: device " + models.device() + ", cache " + runtime.cache().root());
-        Networks networks = Networks.of(runtime, trainable(), storage.files(), models.inPython());
+        Networks networks = Networks.of(
+                runtime, trainable(), storage.files(), models.inPython().storingIn(storage));
         FrameWorkers workers = new FrameWorkers(
                 Runtime.getRuntime().availableProcessors(), config.worker().memoryBytes());
         Function<ClassesConfig, Encoder> encoders = encoders(runtime);

@@ -142,16 +142,23 @@ class PythonModelRunTest {
     }
 
     @Test
-    void appendingLabelsAKnownVideoAgainOnlyWhenItsModelWasReplaced() throws IOException {
+    void appendingLabelsAKnownVideoAgainOnlyWhenItsModelOrItsWeightsWereReplaced() throws IOException {
         succeed(run("models", "add", model, "--name", "cats"));
         succeed(label("cats", "--classes=cat", "--append"));
         assertThat(framesDetected("cats", "--classes=cat", "--append")).isZero();
 
-        write("pass  # another version");
+        Path weights = Files.writeString(folder.resolve("weights"), "1");
+        write("if Path('" + weights
+                + "').read_text() == '2': return [dict(xyxy=[], confidence=[], class_id=[], mask=[]) for _ in images]");
         succeed(run("models", "add", model, "--name", "cats", "--replace"));
 
         assertThat(framesDetected("cats", "--classes=cat", "--append")).isEqualTo(FRAMES);
         assertThat(output("run.json").get("labelledBy").asText()).contains(Sha256.of(model));
+
+        Files.writeString(weights, "2");
+
+        assertThat(framesDetected("cats", "--classes=cat", "--append")).isEqualTo(FRAMES);
+        assertThat(output("annotations.json").get("annotations")).isEmpty();
     }
 
     @Test

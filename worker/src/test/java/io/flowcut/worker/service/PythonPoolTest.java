@@ -186,7 +186,9 @@ class PythonPoolTest {
     @Test
     void aRequestGetsAModelThatAWorkerHasAddedAndNoOtherCode() throws Exception {
         Path videos = Cluster.videos(folder, 1, 12);
-        Files.writeString(model, PythonModelFiles.square(journal, "pass") + "CLASSES = ['forklift']");
+        Path weights = Files.writeString(folder.resolve("weights"), "forklift");
+        String reading = "note('weights ' + Path('" + weights + "').read_text())";
+        Files.writeString(model, PythonModelFiles.square(journal, reading) + "CLASSES = ['forklift']");
         Path otherJournal = folder.resolve("other-journal");
         Path other = Files.createDirectory(folder.resolve("other"));
         Files.writeString(other.resolve("model.py"), PythonModelFiles.square(otherJournal, "pass") + "note('run')");
@@ -215,6 +217,12 @@ class PythonPoolTest {
             assertThatThrownBy(() -> request(server, videos, "refused", pinned))
                     .hasStackTraceContaining("no worker has started with a model in Python that has " + otherDigest);
             assertThat(otherJournal).doesNotExist();
+
+            Files.writeString(weights, "retrained");
+            cluster.workerInThisProcess("--queues", "gpu", python, poolCache());
+            request(server, videos, "retrained", Map.of("detector.model", "forklifts"));
+
+            assertThat(noted(journal, "weights")).contains("retrained");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.workflows.config;
 
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.upgrade.Strict;
 import java.util.List;
 
@@ -11,11 +12,19 @@ import java.util.List;
  * @param masks whether it gives masks, or boxes only
  * @param minScore the score that a track needs in one frame, unless the settings name another
  * @param packages the versions of Python and of the model's packages where it was tested
+ * @param revision changes with the weights and the code that the model reads from outside its own files; empty until they first change
  */
-public record PythonModel(List<String> classes, boolean takesWords, boolean masks, double minScore, String packages)
+public record PythonModel(
+        List<String> classes,
+        boolean takesWords,
+        boolean masks,
+        double minScore,
+        String packages,
+        @Added String revision)
         implements Strict {
     public PythonModel {
         classes = List.copyOf(classes);
+        revision = revision == null ? "" : revision;
     }
 
     /** The words that the model is loaded with; none if it has classes of its own. */

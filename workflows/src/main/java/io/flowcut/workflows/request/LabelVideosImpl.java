@@ -283,7 +283,7 @@ public final class LabelVideosImpl extends StagedWorkflow implements RequestWork
         failedVideos += retryOf.isPresent() ? 0 : 1;
         if (request.config().detector().python().isPresent()
                 && failed.errorType().equals(ErrorType.MISSING_MODEL.typeName())) {
-            // A model that does not load, or gives results of a wrong shape, would fail every other video too.
+            // A model that does not load would fail every other video too.
             throw ApplicationFailure.newNonRetryableFailure(failed.message(), failed.errorType());
         }
         int allowed = request.config().dataset().maxFailedVideos();

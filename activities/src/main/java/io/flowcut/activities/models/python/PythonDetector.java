@@ -44,6 +44,7 @@ public final class PythonDetector implements Detector {
 
     private volatile @Nullable ModelProcess process;
     private volatile @Nullable Loaded loaded;
+    private volatile List<String> outsideFiles = List.of();
     private volatile boolean closed;
 
     /**
@@ -75,6 +76,23 @@ public final class PythonDetector implements Detector {
     /** Empty until it has been loaded. */
     public Optional<Loaded> loaded() {
         return Optional.ofNullable(loaded);
+    }
+
+    /** The files that Python has read for it so far, and that its digest leaves out. */
+    List<String> outsideFiles() {
+        return outsideFiles;
+    }
+
+    List<String> words() {
+        return words;
+    }
+
+    String digest() {
+        return digest;
+    }
+
+    String device() {
+        return python.torchDevice();
     }
 
     /** What has been logged about its results, each of them once. */
@@ -114,6 +132,8 @@ public final class PythonDetector implements Detector {
                     .map(JsonNode::asText)
                     .filter(warned::add)
                     .forEach(warning -> log.warn("{}: {}", source.main(), warning));
+            outsideFiles =
+                    answer.path("files").valueStream().map(JsonNode::asText).toList();
             return answer.path("results");
         }
         if (answer.hasNonNull("image")) {

@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.python;
 
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.runtime.SharedModels;
 import io.flowcut.activities.models.store.ModelCache;
@@ -16,14 +17,28 @@ import org.slf4j.LoggerFactory;
 /**
  * The models in Python that this process may run: those of its cache, and the one that the user of a command has named. A job asks for one by its
  * digest alone, so no request can lead to any other file. Thread-safe.
+ *
+ * @param revisions those of the store that this process's steps write to; empty where it runs none
  */
-public record PythonModels(Interpreter python, ModelCache cache, Optional<TestedModel> named) {
+public record PythonModels(
+        Interpreter python, ModelCache cache, Optional<TestedModel> named, Optional<ModelRevisions> revisions) {
     private static final Logger log = LoggerFactory.getLogger(PythonModels.class);
 
     /** These belong to the process, since a command loads its model to test it before it has a runtime for its steps. */
     private static final SharedModels LOADED = new SharedModels(0, Duration.ofMinutes(30));
 
-    private record Key(Interpreter python, PythonSource source, String digest, List<String> words) {}
+    private record Key(Interpreter python, PythonSource source, String digest, String revision, List<String> words) {}
+
+    public PythonModels(Interpreter python, ModelCache cache, Optional<TestedModel> named) {
+        this(python, cache, named, Optional.empty());
+    }
+
+    /** The same for a process whose steps store detections. */
+    public PythonModels storingIn(Storage storage) {
+        ModelRevisions ofStore =
+                new ModelRevisions(storage.files(), storage.artifacts().location());
+        return new PythonModels(python, cache, named, Optional.of(ofStore));
+    }
 
     /**
      * Loads and tests a model that the user of a command has named. It stays loaded for the steps of this process.
@@ -31,13 +46,14 @@ public record PythonModels(Interpreter python, ModelCache cache, Optional<Tested
      * @param words for a model without classes of its own
      * @throws FlowCutException that names the file, the line and the cause
      */
-    public TestedModel test(PythonSource source, List<String> words) {
+    public TestedModel test(PythonSource source, List<String> words, ModelRevisions stored) {
         String digest = source.digest();
+        String revision = stored.check(python, source, digest);
         PythonDetector detector = new PythonDetector(python, source, digest, words);
         boolean kept = false;
         try {
             TestedModel tested = TestedModel.of(source, digest, detector);
-            Key key = new Key(python, source, digest, tested.loaded().takesWords() ? words : List.of());
+            Key key = new Key(python, source, digest, revision, tested.loaded().takesWords() ? words : List.of());
             try (Lease<PythonDetector> lease = LOADED.lease(key, () -> detector)) {
                 kept = lease.model().equals(detector);
             }
@@ -50,17 +66,17 @@ public record PythonModels(Interpreter python, ModelCache cache, Optional<Tested
     }
 
     /**
-     * The model of a digest, for one activity. It is loaded when it is first run.
+     * The model of a digest, for one activity. It is loaded when it is first run, and again for another revision.
      *
      * @throws ModelNotHere when this process has no such model
      */
-    public Lease<PythonDetector> open(String digest, List<String> words) {
+    public Lease<PythonDetector> open(String digest, String revision, List<String> words) {
         PythonSource source = named.filter(model -> model.digest().equals(digest))
                 .map(TestedModel::source)
                 .or(() -> added(digest).map(ModelFolder::pythonSource))
                 .orElseThrow(
                         () -> new ModelNotHere("no model in " + cache.root() + " has the job's detector.sha256", null));
-        Key key = new Key(python, source, digest, words);
+        Key key = new Key(python, source, digest, revision, words);
         return LOADED.lease(key, () -> new PythonDetector(python, source, digest, words));
     }
 

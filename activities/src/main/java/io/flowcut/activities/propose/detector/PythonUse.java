@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.detector.FaultyResult;
+import io.flowcut.activities.models.python.ModelRevisions;
 import io.flowcut.activities.models.python.PythonDetector;
 import io.flowcut.activities.models.python.PythonModels;
 import io.flowcut.activities.models.runtime.BatchSize;
@@ -16,24 +17,27 @@ import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PythonModel;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
+import java.util.Optional;
 
 /** One step's use of a detector in Python. */
 final class PythonUse implements Detector {
     private final DetectorConfig config;
     private final PythonModel planned;
     private final Lease<PythonDetector> lease;
+    private final Optional<ModelRevisions> revisions;
 
     private PythonUse(DetectorConfig config, PythonModel planned, PythonModels models) {
         this.config = config;
         this.planned = planned;
-        lease = models.open(config.sha256(), planned.words());
+        lease = models.open(config.sha256(), planned.revision(), planned.words());
+        revisions = models.revisions();
     }
 
     /** The model as the job describes it. Only opening it needs its files, so any worker can plan and track. */
     static DetectorModel model(DetectorConfig config, PythonModel python, PythonModels models) {
         return new DetectorModel(
                 DetectorCard.inPython(python.classes(), python.masks(), python.minScore(), python.packages()),
-                "python " + config.sha256() + " " + Json.text(python.words()),
+                "python " + config.sha256() + python.revision() + " " + Json.text(python.words()),
                 List.of(use(config, python.packages())),
                 () -> new PythonUse(config, python, models));
     }
@@ -59,6 +63,7 @@ final class PythonUse implements Detector {
                         image);
             }
         }
+        revisions.ifPresent(stored -> stored.keepSample(lease.model(), planned.revision(), images, found));
         return found;
     }
 

@@ -155,7 +155,7 @@ class AdaptersTest {
         List<List<Expected>> expected =
                 Json.COMPACT.readValue(checkpoints.resolve(checkpoint + ".json").toFile(), new TypeReference<>() {});
         PythonModels models = new PythonModels(python, cache(), Optional.empty());
-        try (Lease<PythonDetector> lease = models.open(card.sha256().orElseThrow(), WORDS)) {
+        try (Lease<PythonDetector> lease = models.open(card.sha256().orElseThrow(), "", WORDS)) {
             List<List<FrameObject>> found = lease.model().detectAll(images);
             for (int i = 0; i < images.size(); i++) {
                 List<FrameObject> objects = found.get(i);
