@@ -46,8 +46,8 @@ public final class TrackBuilder {
     /** The factor of the score of a mask that was divided among individuals. */
     private static final double MERGED = 0.7;
 
-    /** The likeness that links two detections. What stays visible of an object that is being occluded changes quickly. */
-    private static final double LEAST_FOR_DETECTIONS = 0.05;
+    /** The likeness that links two masks of a detector. What stays visible of an object that is being occluded changes quickly. */
+    private static final double LEAST_FOR_MASKS = 0.05;
 
     /** Frames from one settling to the next. */
     private static final int WINDOW = 1000;
@@ -100,7 +100,7 @@ public final class TrackBuilder {
                 ? new FrameLinker<>(
                         (frame, later) ->
                                 later - frame <= config.maxGap() && TrackingRules.isBrief(clock, frame, later),
-                        LEAST_FOR_DETECTIONS)
+                        rules.hasOwnMasks() ? LEAST_FOR_MASKS : FrameLinker.LEAST_LIKENESS)
                 : new FrameLinker<>(config.maxGap());
         crossings = new Crossings(rules.individuals());
         joiner = new TrackletLinker(

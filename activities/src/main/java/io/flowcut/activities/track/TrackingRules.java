@@ -262,7 +262,7 @@ public record TrackingRules(
      * mostly lost because its light has changed or it is partly occluded, so its colours count less.
      */
     int embeddingPower() {
-        return input == Input.PROPAGATED || detections() ? 2 : 4;
+        return input == Input.PROPAGATED || hasOwnMasks() ? 2 : 4;
     }
 
     /** The frames in which one object may have two masks: between two key frames that the flow does not connect, it gets one from each. */

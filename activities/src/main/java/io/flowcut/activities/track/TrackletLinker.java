@@ -64,8 +64,8 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntToDoubleFunction cl
     /** Likeness that two parts of one track must exceed. */
     private static final double MIN_LIKENESS = 0.3;
 
-    /** The likeness for the tracks of a detector, which has few false ones that could be joined by mistake. */
-    private static final double MIN_FOR_DETECTIONS = 0.2;
+    /** The likeness for a detector's own masks, whose tracklets begin and end with slivers of occluded objects. */
+    private static final double MIN_FOR_MASKS = 0.2;
 
     /** A link is doubtful if another tracklet fits with this share of its likeness. */
     private static final double RIVAL = 0.7;
@@ -136,7 +136,7 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntToDoubleFunction cl
         List<Described> tracklets = new ArrayList<>();
         List<Tracklet> single = new ArrayList<>();
         for (Tracklet tracklet : all) {
-            if (tracklet.seen() < (rules.detections() ? 1 : FEWEST_SIGHTINGS)) {
+            if (tracklet.seen() < (rules.hasOwnMasks() ? 1 : FEWEST_SIGHTINGS)) {
                 single.add(tracklet);
             } else {
                 tracklets.add(new Described(tracklet));
@@ -164,7 +164,7 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntToDoubleFunction cl
     }
 
     private double leastLikeness() {
-        return rules.detections() ? MIN_FOR_DETECTIONS : MIN_LIKENESS;
+        return rules.hasOwnMasks() ? MIN_FOR_MASKS : MIN_LIKENESS;
     }
 
     private boolean hasRival(Described earlier, Described later, List<Described> tracklets) {
