@@ -203,12 +203,13 @@ class PythonModelRunTest {
         Object[] command = {
             "label", videos, "--out", out, "--detector", model, "--classes=cat", "--set=dataset.parallelism=1"
         };
-        write("if not is_test_image and first_time('wrong result'): return []");
+        write(
+                "if not is_test_image and first_time('wrong result'): return [dict(find(image), class_id=[int(i == 2)]) for i, image in enumerate(images)]");
 
         Outputs.Run wrong = run(command);
 
         assertThat(wrong.exitCode()).isEqualTo(3);
-        assertThat(wrong.out() + wrong.err()).contains(model + ":21: the function returns 0 results");
+        assertThat(wrong.out() + wrong.err()).contains("video-0", "frame 00002: " + model + ":21: class_id must be");
         assertThat(output("run.json").at("/counts/skippedVideos").asInt()).isOne();
 
         write("assert is_test_image or not first_time('fault')");

@@ -4,6 +4,7 @@ import io.flowcut.activities.base.step.FrameStep;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.detector.FaultyResult;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
@@ -14,6 +15,8 @@ import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.WorkingFrames;
 import io.flowcut.workflows.config.DetectorConfig;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.ArrayList;
@@ -21,9 +24,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 
 /** What a detector finds in the key frames of a chunk, or of a part of a shot. */
 public final class DetectStep implements FrameStep<DetectStep.Input> {
@@ -105,11 +110,12 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
 
     @Override
     public List<byte[]> compute(List<Input> inputs) {
+        List<Input> keys =
+                inputs.stream().filter(input -> input.image().isPresent()).toList();
         List<RgbImage> images =
-                inputs.stream().flatMap(input -> input.image().stream()).toList();
-        Iterator<List<FrameObject>> found = Tiles.detect(
-                        images, tiles, all -> batch.run(all, slice -> detector.detectAll(List.copyOf(slice))))
-                .iterator();
+                keys.stream().map(input -> input.image().orElseThrow()).toList();
+        Iterator<List<FrameObject>> found =
+                Tiles.detect(images, tiles, views -> detect(views, keys)).iterator();
         List<byte[]> records = new ArrayList<>();
         for (Input input : inputs) {
             Optional<FrameObjects> objects = input.image()
@@ -118,6 +124,24 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
             records.add(codec.encode(objects));
         }
         return records;
+    }
+
+    /** @param views the same number for each of the key frames, in their order */
+    private List<List<FrameObject>> detect(List<RgbImage> views, List<Input> keys) {
+        IntFunction<String> frameOf = view ->
+                frames.source().name(keys.get(view * keys.size() / views.size()).frame());
+        return batch.run(IntStream.range(0, views.size()).boxed().toList(), slice -> {
+            try {
+                return detector.detectAll(slice.stream().map(views::get).toList());
+            } catch (FlowCutException e) {
+                e.rethrowUnless(ErrorType.BAD_MODEL);
+                List<Integer> suspects = e instanceof FaultyResult fault ? List.of(slice.get(fault.image())) : slice;
+                String first = frameOf.apply(suspects.get(0));
+                String last = frameOf.apply(suspects.get(suspects.size() - 1));
+                String where = first.equals(last) ? "frame " + first : "frames " + first + " to " + last;
+                throw new FlowCutException(ErrorType.BAD_MODEL, where + ": " + e.getMessage(), e);
+            }
+        });
     }
 
     @Override
