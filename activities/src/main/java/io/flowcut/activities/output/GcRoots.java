@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * have been published. Until then those have a provisional root, so whenever a writer stops, the store has all that either version needs.
  */
 public record GcRoots(ArtifactStore store) {
-    /** The labels that a job has assembled. A worker of 0.7.0 that publishes them finds their manifest by this root too. */
+    /** The labels that a job has assembled. */
     private static final String STAGED = "staged-";
 
     /** The labels of the commit that is under way. */

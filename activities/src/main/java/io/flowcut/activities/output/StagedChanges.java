@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says that staged labels build on the published ones, and may lack their unchanged files. Their label file then lies in a folder of its own: a worker up
- * to 0.6.0 would publish what is staged in place of all earlier files, and this way it finds nothing to publish.
+ * Says that staged labels build on the published ones, and may lack their unchanged files. Their label file is then stored in a folder of its own,
+ * so that they are never taken for complete labels.
  *
  * @param base the digest of the published labels that they build on; empty where no run.json has told it
  * @param removedMasks the videos whose published masks are to go; empty where the staged masks replace all published ones

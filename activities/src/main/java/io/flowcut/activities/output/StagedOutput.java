@@ -9,7 +9,7 @@ import io.flowcut.workflows.dataset.DatasetResult;
 import java.util.Optional;
 
 /**
- * What the assembly of a job leaves beside the staged labels for the step that commits them. Workers up to 0.7.0 leave none.
+ * What the assembly of a job leaves beside the staged labels for the step that commits them.
  *
  * @param base the version of the output that the labels build on
  * @param ofTheJob the outcomes of the job's own videos, from which the labels are assembled again if the output has changed

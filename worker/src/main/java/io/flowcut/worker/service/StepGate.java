@@ -146,8 +146,7 @@ final class StepGate extends WorkerInterceptorBase {
             }
             storeIds.add(job.storeId());
             // The job's opener may be another user than this worker.
-            if (FIRST.contains(context.getInfo().getActivityType())
-                    && !job.output().isEmpty()) {
+            if (FIRST.contains(context.getInfo().getActivityType())) {
                 accessCheck.accept(Location.of(job.output()));
             }
         } catch (FlowCutException e) {

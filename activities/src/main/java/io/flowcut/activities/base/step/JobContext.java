@@ -8,22 +8,18 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What holds for all steps of a job on a Temporal service, whichever process takes them. It is settled when the job is opened. Jobs of 0.6.0 and earlier have none, and
- * neither have those on the embedded service, which one process does alone.
+ * What holds for all steps of a job on a Temporal service, whichever process takes them. It is settled when the job is opened. Jobs on the embedded service
+ * have none, since one process does them alone.
  *
  * @param store its artifact store, for messages
  * @param storeId by which a worker recognises that store
  * @param experiment its experiment in MLflow; empty where its opener knew nothing of MLflow, and leaves the choice to the workers
  * @param tracked whether its opener knew an MLflow server, so that its run is expected there
- * @param output URI of its output folder; empty where 0.7.0 has opened the job
+ * @param output URI of its output folder
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record JobContext(String store, String storeId, String experiment, boolean tracked, String output) {
     private static final ThreadLocal<JobContext> CURRENT = new ThreadLocal<>();
-
-    public JobContext {
-        output = output == null ? "" : output;
-    }
 
     /** That of the step which this thread runs. */
     public static Optional<JobContext> current() {
