@@ -65,9 +65,13 @@ public final class VideoOrigins {
     /** Whether this job asks for a video what an earlier one did, wherever the video lies now. */
     boolean askForTheSame(VideoOrigin earlier, VideoSource before, VideoSource now) {
         if (!earlier.request().isEmpty()) {
+            // What the method itself changes in the footage settings was not asked for, and differs between releases.
+            boolean samePart = part(before.with(config.method().footage(before.settings())))
+                    .equals(part(now));
+            Optional<VideoSource.Choice> choice = samePart ? before.choice() : now.choice();
             return earlier.request()
-                    .equals(request(new VideoSource(
-                            now.videoId(), before.uri(), now.frameList(), now.choice(), now.prompts())));
+                    .equals(request(
+                            new VideoSource(now.videoId(), before.uri(), now.frameList(), choice, now.prompts())));
         }
         // Releases up to 0.6.0 recorded only the settings, and the first ones kept tracks of any score by default.
         Map<String, Object> recorded = new TreeMap<>(earlier.settings());
