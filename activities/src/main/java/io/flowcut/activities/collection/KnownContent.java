@@ -1,6 +1,7 @@
 package io.flowcut.activities.collection;
 
 import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.video.FrameChecksums;
 import io.flowcut.activities.video.FrameChecksums.Match;
@@ -119,6 +120,11 @@ final class KnownContent {
     boolean isReadable(Recorded video, String input) {
         FootageConfig settings = video.source().settings();
         VideoSource whole = video.at(input).with(FootageConfig.DEFAULT.inPlane(settings.channel(), settings.slice()));
+        if (storage.files().isFolder(Location.of(input))) {
+            // The length of a folder counts its damaged images too.
+            return attempt(() -> Optional.of(reader.all(whole)), Optional.empty())
+                    .isPresent();
+        }
         return !start(video.at(input)).isEmpty()
                 || attempt(
                         () -> new VideoProber(storage).length(whole).labelled().count() > 0, false);
