@@ -209,7 +209,9 @@ class TableExportTest extends CommandTest {
         unpackRelease("efefd03e");
         List<String> released = Files.readAllLines(folder.resolve("tables/positions.csv"));
 
-        assertThat(export("--zone", "left=0,0,50%,100%")).as(err.toString()).isZero();
+        assertThat(export("--zone", "left=0,0,50%,100%", "--replace"))
+                .as(err.toString())
+                .isZero();
 
         assertThat(Files.readAllLines(folder.resolve("tables/positions.csv")))
                 .zipSatisfy(released, (row, before) -> assertThat(row).startsWith(before + ","));

@@ -109,7 +109,7 @@ class ArenaTest {
         Path inRegions = folder.resolve("in-regions");
         succeed("label", videos.toString(), "--out=" + inRegions, "--count=1", "--arena=" + arena);
         assertThat(inRegions.resolve("arena.yaml")).hasSameBinaryContentAs(arena);
-        assertThat(column(tracks(inRegions), "video")).containsExactly("a", "renamed");
+        assertThat(column(tracks(inRegions, "--replace"), "video")).containsExactly("a", "renamed");
         assertThat(column(tracks, "region_name")).containsExactly("top", "dish");
 
         String drawn = Files.readString(arena);

@@ -136,7 +136,8 @@ class LabelsInS3Test {
         assertThat(opened.size()).isBetween(1, files - 1);
         opened.clear();
         assertThat(job.objects(read("set", any -> {}))).containsExactly("0: 0 class-1 10,6 20x12");
-        assertThat(opened).hasSize(files).doesNotHaveDuplicates();
+        // The further request looks for a run.json, which could have a newer format.
+        assertThat(opened).hasSize(files + 1).doesNotHaveDuplicates();
         assertThat(threads.size()).isGreaterThan(8);
     }
 }
