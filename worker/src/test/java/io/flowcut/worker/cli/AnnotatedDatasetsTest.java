@@ -89,6 +89,9 @@ class AnnotatedDatasetsTest extends CommandTest {
         for (List<String> sources : List.of(List.of("coco"), List.of("coco", "yolo"), List.of("yolo"))) {
             List<String> command = new ArrayList<>(List.of("dataset", "assemble", "--out", path("dataset")));
             sources.forEach(source -> command.add(path(source)));
+            if (!sources.contains("coco")) {
+                command.add("--replace");
+            }
             succeed(command.toArray(String[]::new));
 
             assertThat(json("dataset/train.json").get("categories").findValuesAsText("name"))

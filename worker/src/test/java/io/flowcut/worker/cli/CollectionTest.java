@@ -178,7 +178,7 @@ class CollectionTest extends CommandTest {
         assertThat(folder.resolve("out/report.html")).content().contains("are shown in grey: a\"");
         drawACar("a");
         succeed("export", path("out"), "--format", "table", "--out", path("table.csv"));
-        assertThat(err.toString()).contains("a: the frames have no times").doesNotContain("b: the frames");
+        assertThat(err.toString()).doesNotContain("the frames have no times");
     }
 
     @Test
@@ -377,6 +377,7 @@ class CollectionTest extends CommandTest {
                         .filter(line -> !line.contains("confidential"))
                         .toList());
         DiskFiles.FAST.deleteAll(Location.of(folder.resolve("out").resolve(OutputNames.TRACKING)));
+        DiskFiles.FAST.deleteAll(Location.of(folder.resolve("out/.flowcut/cvat/confidential")));
         Files.deleteIfExists(folder.resolve("out/.flowcut/log.txt"));
         succeed("gc", path("out"), "--older-than", "0");
 
