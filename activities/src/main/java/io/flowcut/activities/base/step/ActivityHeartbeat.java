@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -85,12 +86,17 @@ public final class ActivityHeartbeat implements StepProgress, AutoCloseable {
         Map<Object, Object> details = new HashMap<>(reported instanceof Map<?, ?> earlier ? earlier : Map.of());
         int refusals = number(details, "refusals") + 1;
         details.put("refusals", refusals);
-        // Workers of earlier releases know only this mark, so it moves on by the attempt that does not count.
+        // This mark moves on by the attempt that does not count.
         details.put("storedIn", Math.min(number(details, "storedIn") + 1, attemptOf(context)));
         details.put("stored", false);
         // After a timeout, workflows read the details as StepStats, which need a name.
         details.putIfAbsent("step", "");
-        context.heartbeat(details);
+        try {
+            context.heartbeat(details);
+        } catch (RejectedExecutionException e) {
+            // The SDK has sent it, but a worker that is shutting down can schedule no further one.
+            log.debug("a step is handed back during the shutdown", e);
+        }
         return refusals;
     }
 
