@@ -15,18 +15,19 @@ public final class CameraClips {
 
     /** Writes a clip in which a dark square goes round on a bright ground, from some angle on. */
     public static Path write(Path file, int start, int frames) throws Exception {
-        return write(file, start, frames, 220);
+        return write(file, start, frames, 220, 8);
     }
 
     /**
-     * Writes such a clip on a ground of some brightness. Clips on one ground share frames, and so count as parts of one recording.
+     * Writes such a clip on a ground of some brightness. Clips of one speed show the same motion, and so may count as parts of one recording.
      *
      * @param ground from 0 to 255
+     * @param framesPerRadian negative for the other direction
      */
-    public static Path write(Path file, int start, int frames, int ground) throws Exception {
+    public static Path write(Path file, int start, int frames, int ground, double framesPerRadian) throws Exception {
         Files.createDirectories(file.getParent());
         TestVideo.mpeg4(file.toString().endsWith(".mkv") ? "matroska" : "mp4", 96, 64)
-                .showing(t -> frame(start + t / 8.0, ground))
+                .showing(t -> frame(start + t / framesPerRadian, ground))
                 .write(file, frames);
         return file;
     }

@@ -65,7 +65,12 @@ class TwoWeeksTest {
     /** Adds some clips to the videos, and their labels to the collection. */
     private LabelResult label(int week, int... clips) throws Exception {
         for (int clip : clips) {
-            CameraClips.write(folder.resolve("videos/clip" + clip + ".mp4"), clip, FRAMES, 250 - 15 * clip);
+            CameraClips.write(
+                    folder.resolve("videos/clip" + clip + ".mp4"),
+                    clip,
+                    FRAMES,
+                    250 - 15 * clip,
+                    5 * Math.pow(-1.1, clip));
         }
         LabelRequest request = new LabelRequest(List.of(path("videos")), path("labels")).appending();
         return start("LabelVideos", "week-" + week + "-labels", request).getResult(LabelResult.class);
