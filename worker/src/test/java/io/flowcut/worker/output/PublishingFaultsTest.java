@@ -229,13 +229,15 @@ class PublishingFaultsTest {
         assertThat(left).hasSize(2);
     }
 
-    /** Of two published videos, one is kept and one is replaced, and a third is added. */
+    /** Of two published videos, one is kept and one is labelled with other settings, and a third is added. */
     private StagedLabels stagedForAppending(String layout) {
         labelling = CONFIG.with("dataset.layout", layout);
-        label(videos(2, 3), out);
+        var videos = videos(3, 3);
+        label(videos.subList(0, 2), out);
+        labelling = labelling.with("matching.maxGap", 1);
         labelling = labelling.with(labelling.pipeline().appending());
         String staging = out.resolve(OutputNames.STAGING).resolve("run").uri();
-        DatasetResult result = stage(videos(3, 2).subList(1, 3), staging);
+        DatasetResult result = stage(videos.subList(1, 3), staging);
         DatasetRequest request = new DatasetRequest(
                 "clips",
                 result.outcomes(),
