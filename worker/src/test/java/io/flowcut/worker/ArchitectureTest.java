@@ -276,6 +276,7 @@ class ArchitectureTest {
                 "flow",
                 "models",
                 "shots",
+                "select",
                 "track",
                 "doubts",
                 "output",

@@ -1,13 +1,7 @@
 package io.flowcut.worker.report;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.CharacterEscapes;
-import com.fasterxml.jackson.core.io.SerializedString;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Iterables;
-import com.google.common.io.Resources;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.DiskFiles;
@@ -29,8 +23,6 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,8 +64,8 @@ public record HtmlReport(
     /** Longer side of an image on the page, in pixels. */
     public static final int SIDE = 640;
 
-    private static final ObjectMapper JSON =
-            new ObjectMapper(new JsonFactory().setCharacterEscapes(new ScriptSafeEscapes()));
+    private static final Page PAGE =
+            new Page("report.html", "player report", "dom masks names zoom timeline player overview doubts report");
 
     /**
      * Writes {@code report.html} into the output folder of a run: a reader sees the old page or the new one. Beside it comes
@@ -87,18 +79,12 @@ public record HtmlReport(
             Path out, Optional<Path> labels, OutputSummary summary, Iterable<VideoResult> videos, ArtifactStore store) {
         Path page = out.resolve(OutputNames.REPORT);
         EarlierImages earlier = new EarlierImages(labels.orElse(out).resolve(OutputNames.REPORT), summary);
-        DiskFiles.FAST.write(Location.of(page), file -> {
-            String[] around = resource("report.html")
-                    .replace("@@CSS@@", resource("player.css") + resource("report.css"))
-                    .replace("@@SCRIPT@@", script("dom masks names zoom timeline player overview doubts report"))
-                    .split("@@DATA@@", 2);
-            Writer writer = new OutputStreamWriter(file, StandardCharsets.UTF_8);
-            try (JsonGenerator json = JSON.createGenerator(writer.append(around[0]))) {
-                ContactSheet sheet = writeData(json, labels, earlier, summary, videos, store);
-                json.writeRaw(around[1]);
-                OutputFolder.of(out).write(OutputNames.PREVIEW, sheet.png());
-            }
-        });
+        DiskFiles.FAST.write(
+                Location.of(page),
+                file -> PAGE.write(file, json -> {
+                    ContactSheet sheet = writeData(json, labels, earlier, summary, videos, store);
+                    OutputFolder.of(out).write(OutputNames.PREVIEW, sheet.png());
+                }));
         return page;
     }
 
@@ -106,7 +92,7 @@ public record HtmlReport(
     public static void addStages(Path page, byte[] png) {
         String viewer = "<section id=\"viewer\"";
         DiskFiles.FAST.write(Location.of(page), out -> {
-            String section = resource("method.html")
+            String section = Page.resource("method.html")
                     .replace("@@IMAGE@@", Base64.getEncoder().encodeToString(png));
             out.write(Files.readString(page).replace(viewer, section + viewer).getBytes(StandardCharsets.UTF_8));
         });
@@ -207,33 +193,5 @@ public record HtmlReport(
 
     private static void count(int[] histogram, double score) {
         histogram[Math.min(histogram.length - 1, (int) (score * histogram.length))]++;
-    }
-
-    /** Modules as one, each after those that it imports. */
-    private static String script(String modules) throws IOException {
-        StringBuilder script = new StringBuilder();
-        for (String module : modules.split(" ", -1)) {
-            script.append(resource(module + ".js").replaceAll("(?m)^import [^;]*;$", ""));
-        }
-        return script.toString();
-    }
-
-    private static String resource(String name) throws IOException {
-        return Resources.toString(Resources.getResource(HtmlReport.class, name), StandardCharsets.UTF_8);
-    }
-
-    /** Escapes the characters with which a text from outside could end the script element that holds the data. */
-    private static final class ScriptSafeEscapes extends CharacterEscapes {
-        @Override
-        public int[] getEscapeCodesForAscii() {
-            int[] escapes = standardAsciiEscapesForJSON();
-            "<>&".chars().forEach(character -> escapes[character] = ESCAPE_CUSTOM);
-            return escapes;
-        }
-
-        @Override
-        public SerializableString getEscapeSequence(int character) {
-            return new SerializedString(String.format("\\u%04x", character));
-        }
     }
 }

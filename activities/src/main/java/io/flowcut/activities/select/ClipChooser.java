@@ -1,0 +1,194 @@
+package io.flowcut.activities.select;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import io.flowcut.activities.base.storage.SignOfLife;
+import io.flowcut.activities.select.ClipChoice.Clip;
+import io.flowcut.activities.select.ClipChoice.Reason;
+import io.flowcut.activities.select.ClipChoice.Recording;
+import io.flowcut.activities.select.Scan.Sample;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.PriorityQueue;
+import java.util.TreeSet;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the clips that show the most different things: first moving objects, then scenes, and when nothing new is left, clips that are spread over
+ * time. Each next clip is the one whose worth, times its distance from all earlier ones, is largest. That is the greedy k-centre method (Sener and
+ * Savarese, Active Learning for Convolutional Neural Networks: A Core-Set Approach, ICLR 2018) with weights.
+ *
+ * <p>Call {@link #avoid}, then {@link #add}, and then {@link #choose} once. No scan is kept, so they can be read one at a time. Deterministic.
+ */
+public final class ClipChooser {
+    /** The {@linkplain Signature#distance distance} from which a scene counts as another one. */
+    public static final double OTHER_SCENE = 0.3;
+
+    private static final double OTHER_OBJECT = 0.2;
+
+    /** What an empty clip is worth when clips are spread over time, in units of activity. */
+    private static final double EMPTY_WORTH = 0.05;
+
+    /** Each candidate may be compared with so many objects of the footage to avoid, and with as many scenes. */
+    private static final int MOST_AVOIDED = 20_000;
+
+    private final double seconds;
+    private final List<Recording> recordings = new ArrayList<>();
+    private final List<Candidate> candidates = new ArrayList<>();
+    private final Map<String, RangeSet<Double>> avoided = new HashMap<>();
+    private final List<Signature> objects = new ArrayList<>();
+    private final List<Signature> scenes = new ArrayList<>();
+
+    /** For each recording, the middles of the clips that are chosen or avoided. */
+    private final List<NavigableSet<Double>> times = new ArrayList<>();
+
+    private final BitSet chosen = new BitSet();
+    private final List<Clip> clips = new ArrayList<>();
+
+    /** A candidate in the queue. Its gain is an upper bound, since it only falls as clips are chosen. */
+    private static final class Offer implements Comparable<Offer> {
+        final int index;
+        double gain = Double.POSITIVE_INFINITY;
+        double distance = 1;
+        int compared;
+
+        Offer(int index) {
+            this.index = index;
+        }
+
+        @Override
+        public int compareTo(Offer other) {
+            return gain == other.gain ? Integer.compare(index, other.index) : Double.compare(other.gain, gain);
+        }
+    }
+
+    /** @param seconds the length of a clip; a clip is shorter only where its shot has no more room */
+    public ClipChooser(double seconds) {
+        this.seconds = seconds;
+    }
+
+    /**
+     * Names footage that the clips shall differ from. If a recording of this name is added, none of its clips overlaps this time.
+     *
+     * @param samples those of this time; none if the footage is gone and was never scanned
+     */
+    public void avoid(String name, double start, double end, List<Sample> samples) {
+        avoided.computeIfAbsent(name, any -> TreeRangeSet.create()).add(Range.closedOpen(start, end));
+        for (Sample sample : samples) {
+            sample.object().filter(any -> sample.isActive()).ifPresent(object -> remember(objects, object));
+            remember(scenes, sample.scene());
+        }
+    }
+
+    private static void remember(List<Signature> seen, Signature signature) {
+        if (seen.isEmpty() || !seen.get(seen.size() - 1).equals(signature)) {
+            seen.add(signature);
+        }
+    }
+
+    /** Offers the clips of a recording. */
+    public void add(String name, Scan scan) {
+        RangeSet<Double> taken = avoided.getOrDefault(name, TreeRangeSet.create());
+        for (Scan.Shot shot : scan.shots()) {
+            candidates.addAll(new ShotTiling(recordings.size(), shot, seconds, taken).process());
+        }
+        recordings.add(Recording.of(name, scan));
+        NavigableSet<Double> middles = new TreeSet<>();
+        taken.asRanges().forEach(range -> middles.add((range.lowerEndpoint() + range.upperEndpoint()) / 2));
+        times.add(middles);
+    }
+
+    /** Chooses so many clips, or all that the footage has room for. */
+    public ClipChoice choose(int count) {
+        thin(objects);
+        thin(scenes);
+        chooseFor(Reason.NEW_OBJECT, count, offer -> {
+            Candidate one = candidates.get(offer.index);
+            return one.activity() * novelty(offer, one.object(), objects, OTHER_OBJECT);
+        });
+        chooseFor(
+                Reason.NEW_SCENE,
+                count,
+                offer -> novelty(offer, candidates.get(offer.index).scene(), scenes, OTHER_SCENE));
+        chooseFor(Reason.SPREAD, count, offer -> {
+            Candidate one = candidates.get(offer.index);
+            return (EMPTY_WORTH + one.activity()) * timeToOthers(one);
+        });
+        return new ClipChoice(List.copyOf(clips), List.copyOf(recordings));
+    }
+
+    private static void thin(List<Signature> seen) {
+        int size = seen.size();
+        if (size > MOST_AVOIDED) {
+            for (int i = 0; i < MOST_AVOIDED; i++) {
+                seen.set(i, seen.get((int) ((long) i * size / MOST_AVOIDED)));
+            }
+            seen.subList(MOST_AVOIDED, size).clear();
+        }
+    }
+
+    /** The lazy greedy method (Minoux, 1978): only the best offer is brought up to date, and it is taken if its gain has not fallen. */
+    private void chooseFor(Reason reason, int count, ToDoubleFunction<Offer> gain) {
+        PriorityQueue<Offer> queue = new PriorityQueue<>();
+        for (int i = chosen.nextClearBit(0);
+                i < candidates.size() && clips.size() < count;
+                i = chosen.nextClearBit(i + 1)) {
+            queue.add(new Offer(i));
+        }
+        while (clips.size() < count && !queue.isEmpty()) {
+            Offer offer = queue.remove();
+            Candidate candidate = candidates.get(offer.index);
+            double before = offer.gain;
+            offer.gain = gain.applyAsDouble(offer) * Math.pow((candidate.end() - candidate.start()) / seconds, 2);
+            if (offer.gain == before) {
+                take(offer.index, reason);
+            } else if (offer.gain > 0) {
+                queue.add(offer);
+            }
+            SignOfLife.give();
+        }
+    }
+
+    /**
+     * The distance of an offer from what has been seen, or 0 if that is below a limit. The comparison pauses as soon as the distance falls, since most offers
+     * never return to the top of the queue.
+     */
+    private static double novelty(Offer offer, @Nullable Signature own, List<Signature> seen, double limit) {
+        if (own == null) {
+            return 0;
+        }
+        double before = offer.distance;
+        while (offer.compared < seen.size() && offer.distance == before) {
+            offer.distance = Math.min(before, own.distance(seen.get(offer.compared++)));
+        }
+        return offer.distance < limit ? 0 : offer.distance;
+    }
+
+    /** The seconds to the nearest clip of its recording. The ends of the recording count at twice their distance, which makes the spacing even. */
+    private double timeToOthers(Candidate candidate) {
+        Recording recording = recordings.get(candidate.recording());
+        NavigableSet<Double> others = times.get(candidate.recording());
+        double time = candidate.middle();
+        double gap = 2 * Math.min(time - recording.start(), recording.end() - time);
+        Double earlier = others.floor(time);
+        Double later = others.ceiling(time);
+        return Math.min(gap, Math.min(earlier == null ? gap : time - earlier, later == null ? gap : later - time));
+    }
+
+    private void take(int index, Reason reason) {
+        Candidate candidate = candidates.get(index);
+        chosen.set(index);
+        clips.add(candidate.chosenFor(reason));
+        times.get(candidate.recording()).add(candidate.middle());
+        scenes.add(candidate.scene());
+        if (candidate.object() != null) {
+            objects.add(candidate.object());
+        }
+    }
+}
