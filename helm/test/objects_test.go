@@ -10,6 +10,7 @@ import (
 	"go/token"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -361,6 +362,28 @@ func TestGpuPodsKeepTheLibraryPathOfTheirImage(t *testing.T) {
 			if bytes.Contains(each.text, []byte("LD_LIBRARY_PATH")) {
 				t.Errorf("%s: %s replaces the library path of its image", example, each.GetName())
 			}
+		}
+	}
+}
+
+func TestAChangeOfTheScalingStopsNoWorker(t *testing.T) {
+	name := release + "-flowcut-cpu"
+	before := deploymentOf(t, render(t, "gpu-keda"), name).Spec.Template
+	for change, paused := range map[string]string{
+		"maxReplicas=5": "", "minReplicas=2": "", "backlogPerReplica=9": "", "cooldownPeriod=60": "", "maxReplicas=1": "true",
+	} {
+		objects := render(t, "gpu-keda", "--set", "pools.cpu.autoscaling."+change, "--set", "commonAnnotations.team=vision")
+		scaled := find(t, objects, "ScaledJob", name)
+		spec := scaled.Object["spec"].(map[string]any)
+		if spec["rollout"].(map[string]any)["strategy"] != "gradual" || spec["maxReplicaCount"].(float64) < 1 {
+			t.Errorf("%s: rollout %v of up to %v workers", change, spec["rollout"], spec["maxReplicaCount"])
+		}
+		if notes := scaled.GetAnnotations(); notes["autoscaling.keda.sh/paused"] != paused || notes["team"] != "vision" {
+			t.Errorf("%s: annotations %v", change, notes)
+		}
+		after := deploymentOf(t, render(t, "gpu-keda", "--set", "pools.cpu.autoscaling."+change), name).Spec.Template
+		if !reflect.DeepEqual(before, after) {
+			t.Errorf("%s replaces the pods of the Deployment", change)
 		}
 	}
 }

@@ -5,8 +5,11 @@
 {{- $keda := false -}}
 {{- range $name, $pool := include "flowcut.pools" . | fromYaml }}
 {{- $scaling := $pool.autoscaling }}
-{{- if and (eq $scaling.type "keda") (gt (int $scaling.maxReplicas) (int $scaling.minReplicas)) }}
+{{- if eq $scaling.type "keda" }}
 {{- $keda = true }}
+{{- $added := sub (int $scaling.maxReplicas) (int $scaling.minReplicas) }}
+{{- /* Without room for added workers the object is paused, since deleting it would also delete those that are running. */}}
+{{- $pause := ternary (dict "autoscaling.keda.sh/paused" "true") (dict) (eq $added 0) }}
 ---
 # Workers beside those that are always there. KEDA starts them for what waits, and takes none away: each ends by itself when it
 # has had nothing to do for a while.
@@ -17,10 +20,16 @@ metadata:
   labels:
     {{- include "flowcut.labels" $ | nindent 4 }}
     flowcut.io/pool: {{ $name }}
-  {{- include "flowcut.annotations" $ }}
+  {{- with merge $pause ($.Values.commonAnnotations | default dict) }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   pollingInterval: {{ $scaling.pollingInterval }}
-  maxReplicaCount: {{ sub (int $scaling.maxReplicas) (int $scaling.minReplicas) }}
+  maxReplicaCount: {{ max $added 1 }}
+  rollout:
+    # By default, KEDA deletes all running Jobs when anything in this object changes.
+    strategy: gradual
   successfulJobsHistoryLimit: 3
   failedJobsHistoryLimit: 3
   scalingStrategy:
