@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.decode.CodecNotAllowed;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
@@ -39,6 +40,11 @@ public final class FramesOrGrey implements FrameSource {
      * one that they may not read is not there either.
      */
     public static boolean isMissing(FlowCutException failure) {
+        return isUnreadable(failure) && !(failure instanceof CodecNotAllowed);
+    }
+
+    /** Whether a video is missing, or has a codec that this process may not decode. Its frames are grey in both cases. */
+    public static boolean isUnreadable(FlowCutException failure) {
         return failure.type() == ErrorType.BAD_INPUT || FileSystem.isDenied(failure);
     }
 
@@ -58,7 +64,7 @@ public final class FramesOrGrey implements FrameSource {
                 frames = frames == null ? opener.get() : frames;
                 return Optional.of(reader.apply(frames));
             } catch (FlowCutException e) {
-                if (!isMissing(e)) {
+                if (!isUnreadable(e)) {
                     throw e;
                 }
                 byte[] pixels = new byte[3 * size.width() * size.height()];

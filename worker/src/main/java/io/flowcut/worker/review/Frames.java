@@ -68,7 +68,7 @@ final class Frames implements AutoCloseable {
         return Optional.of(missing)
                 .filter(videos -> !videos.isEmpty())
                 .map(videos ->
-                        "videos that are gone or have changed are shown in grey, and their tracks can be neither redrawn nor compared: "
+                        "videos that are gone, have changed or need storage.extraCodecs are shown in grey, and their tracks can be neither redrawn nor compared: "
                                 + CollectionChanges.firstOf(videos));
     }
 

@@ -101,7 +101,7 @@ final class Similarity extends BackgroundTask {
                 }
             } catch (FlowCutException e) {
                 // One video does not keep the others from being compared.
-                if (FramesOrGrey.isMissing(e)) {
+                if (FramesOrGrey.isUnreadable(e)) {
                     frames.noteMissing(video.info());
                 } else {
                     failure = e;

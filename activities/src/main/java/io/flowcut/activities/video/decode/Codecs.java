@@ -14,27 +14,29 @@ import org.bytedeco.ffmpeg.global.avcodec;
  * @param extra the setting {@code storage.extraCodecs}
  */
 public record Codecs(Set<String> extra) {
-    /** By the names that ffprobe prints as codec_name. */
+    /**
+     * By the names that ffprobe prints as codec_name. Check FFmpeg's advisories before you add one: 8.1.2 has known flaws in many of the others, and
+     * writes out of bounds in cfhd, vvc, flic and hap.
+     */
     static final List<String> USUAL = List.of(String.join(
                     " ",
-                    // Cameras, phones, broadcast and the web
-                    "h264 hevc vvc av1 vp9 vp8 mpeg1video mpeg2video mpeg4 mjpeg mjpegb dvvideo vc1 theora cavs",
-                    "h261 h263 h263i h263p amv sp5x mxpeg imm4 imm5",
-                    // Editing and archives
-                    "prores prores_raw dnxhd cfhd apv aic hq_hqa hqx speedhq hap dxv notchlc jpeg2000 dirac avrn",
-                    "pixlet media100 vmix",
-                    // Lossless
-                    "ffv1 huffyuv ffvhuff hymt utvideo lagarith magicyuv jpegls sheervideo cllc qtrle zlib mszh snow",
-                    // Uncompressed
-                    "rawvideo v210 v210x v308 v408 v410 r210 r10k y41p yuv4 012v avrp avui bitpacked",
+                    // Cameras, phones and the web
+                    "h264 hevc av1 vp9 vp8 mpeg1video mpeg2video mpeg4 h263 mjpeg dvvideo apv",
+                    // Editors
+                    "prores dnxhd qtrle wmv1 wmv2 wmv3 msmpeg4v2 msmpeg4v3",
+                    // Lossless and uncompressed
+                    "ffv1 huffyuv ffvhuff utvideo rawvideo v210",
                     // Images as frames
-                    "png apng gif bmp tiff targa webp dpx flic",
-                    // Screen recordings
-                    "tscc tscc2 cscd fraps dxtory flashsv flashsv2 g2m mss1 mss2 vmnc zmbv",
-                    // Older Windows, QuickTime, Flash and RealMedia files
-                    "wmv1 wmv2 wmv3 msmpeg4v1 msmpeg4v2 msmpeg4v3 msvideo1 msrle cinepak indeo2 indeo3 indeo4 indeo5",
-                    "svq1 svq3 rpza smc 8bps flv1 vp3 vp5 vp6 vp6a vp6f vp7 rv10 rv20 rv30 rv40 rv60 nuv")
+                    "png apng gif")
             .split(" "));
+
+    /**
+     * The number of threads that may decode a codec. MPEG-1 and MPEG-2 can only use threads for slices, with which FFmpeg 8.1.2 writes out of bounds
+     * (CVE-2026-145314). While it probes a file, FFmpeg itself uses one thread.
+     */
+    static int threads(int codec, int wanted) {
+        return codec == avcodec.AV_CODEC_ID_MPEG1VIDEO || codec == avcodec.AV_CODEC_ID_MPEG2VIDEO ? 1 : wanted;
+    }
 
     /** The value of FFmpeg's option {@code codec_whitelist}, which takes the names of decoders. */
     String decoders() {
@@ -52,10 +54,7 @@ public record Codecs(Set<String> extra) {
             throw FlowCutException.badInput(file, "no decoder for this kind of video (" + name + ")");
         }
         if (!USUAL.contains(name) && !extra.contains(name)) {
-            String remedy =
-                    "if you trust the file, set storage.extraCodecs=" + name + " for every process that reads it";
-            throw FlowCutException.badInput(
-                    file, "the codec " + name + " is not on the list of allowed codecs; " + remedy);
+            throw new CodecNotAllowed(file, name);
         }
     }
 }

@@ -36,10 +36,13 @@ import org.bytedeco.javacpp.IntPointer;
  * number in the file. Not thread-safe; native memory is held until {@link #close()}.
  */
 public final class VideoContainer implements AutoCloseable {
-    /** FFmpeg's names of what holds a video. Formats that name other files or addresses are not among them. */
+    /**
+     * FFmpeg's names of what holds a video. Formats that name other files or addresses are not among them. Nor are wtv and ty, through which a file can
+     * make FFmpeg 8.1.2 write out of bounds (CVE-2026-70628, CVE-2026-65704).
+     */
     private static final String KNOWN =
             // containers
-            "mov,mp4,matroska,webm,avi,mpegts,mpeg,flv,ogg,asf,mxf,gxf,nut,nuv,rm,swf,wtv,dv,ivf,pva,ty,dhav,cine,ser,"
+            "mov,mp4,matroska,webm,avi,mpegts,mpeg,flv,ogg,asf,mxf,gxf,nut,nuv,rm,swf,dv,ivf,pva,dhav,cine,ser,"
                     + "yuv4mpegpipe,mpjpeg,"
                     // animated images
                     + "gif,apng,flic,"

@@ -60,7 +60,7 @@ public final class VideoDecoder implements AutoCloseable {
         AVCodec decoder = avcodec.avcodec_find_decoder(parameters.codec_id());
         codec = avcodec.avcodec_alloc_context3(decoder);
         boolean ready = avcodec.avcodec_parameters_to_context(codec, parameters) >= 0;
-        codec.thread_count(threads);
+        codec.thread_count(Codecs.threads(parameters.codec_id(), threads));
         // Some slack over the largest frame, for codecs that pad it to whole blocks.
         codec.max_pixels(FrameSize.MOST_PIXELS + FrameSize.MOST_PIXELS / 8);
         int[] timeBase = container.timeBase();
@@ -74,6 +74,11 @@ public final class VideoDecoder implements AutoCloseable {
     public VideoDecoder unmirrored() {
         orientation = container.orientation().unmirrored();
         return this;
+    }
+
+    /** The number of threads that FFmpeg decodes with. */
+    int threads() {
+        return codec.thread_count();
     }
 
     public VideoContainer container() {
