@@ -21,8 +21,13 @@ public final class ImageEncoder {
 
     /** An image with so little loss that a network may work on it. */
     public static byte[] fineJpeg(RgbImage image) {
-        Mat same = PlaneFilter.picture(image, image.width(), image.height());
-        return encode(".jpg", same, opencv_imgcodecs.IMWRITE_JPEG_QUALITY, FINE_QUALITY);
+        return jpeg(image, FINE_QUALITY);
+    }
+
+    /** @param quality from 1 to 100 */
+    public static byte[] jpeg(RgbImage image, int quality) {
+        Mat same = PlaneFilter.mat(image.pixels(), image.width(), image.height(), 3);
+        return encode(".jpg", same, opencv_imgcodecs.IMWRITE_JPEG_QUALITY, quality);
     }
 
     /** An image at a smaller size, for people to look at. */

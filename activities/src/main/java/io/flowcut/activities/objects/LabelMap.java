@@ -57,6 +57,10 @@ public record LabelMap(int width, int height, byte[] labels, byte @Nullable [] h
         return new LabelMap(width, height, low, upper);
     }
 
+    public LabelMap copy() {
+        return new LabelMap(width, height, labels.clone(), high == null ? null : high.clone());
+    }
+
     public int label(int pixel) {
         return (labels[pixel] & 0xff) | (high == null ? 0 : (high[pixel] & 0xff) << 8);
     }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.objects;
 
 import com.google.common.primitives.Doubles;
+import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -26,21 +27,30 @@ public final class Outline {
 
     private static final int[] STEP_Y = {0, 1, 0, -1};
 
+    /** Only the mask's box is decoded. The pixels, their width and their height are those of the box. */
+    private final Box box;
+
     private final int width;
     private final int height;
     private final byte[] pixels;
     private final boolean[] seen;
 
-    private Outline(BinaryMask mask) {
-        width = mask.width();
-        height = mask.height();
-        pixels = mask.pixels();
+    private Outline(Rle mask) {
+        box = mask.box();
+        width = box.width();
+        height = box.height();
+        pixels = new byte[width * height];
+        mask.forEachColumnRun((x, top, length) -> {
+            for (int y = top - box.top(); y < top - box.top() + length; y++) {
+                pixels[y * width + x - box.left()] = 1;
+            }
+        });
         seen = new boolean[pixels.length];
     }
 
     /** The polygon of a mask that is not empty: x and y of each corner in turn, multiples of 0.5. The last is joined to the first. */
     public static double[] of(Rle mask) {
-        List<double[]> exact = new Outline(mask.decode()).rings();
+        List<double[]> exact = new Outline(mask).rings();
         List<double[]> simple = exact.stream()
                 .map(Outline::simplify)
                 .filter(ring -> ring.length >= 6)
@@ -54,7 +64,8 @@ public final class Outline {
         List<double[]> rings = new ArrayList<>();
         for (int y = 0; y < height; y++) {
             for (int x = 0; x < width; x++) {
-                if (!seen[y * width + x] && isStep(x, y, 0)) {
+                int at = y * width + x;
+                if (pixels[at] != 0 && (y == 0 || pixels[at - width] == 0) && !seen[at]) {
                     rings.add(follow(x, y));
                 }
             }
@@ -71,7 +82,7 @@ public final class Outline {
             if (direction == 0) {
                 seen[y * width + x] = true;
             }
-            ring.add(x + STEP_X[direction] / 2.0).add(y + STEP_Y[direction] / 2.0);
+            ring.add(box.left() + x + STEP_X[direction] / 2.0).add(box.top() + y + STEP_Y[direction] / 2.0);
             x += STEP_X[direction];
             y += STEP_Y[direction];
             // Left first, so that pixels that touch at a corner are one part.

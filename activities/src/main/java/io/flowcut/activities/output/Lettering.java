@@ -1,5 +1,7 @@
 package io.flowcut.activities.output;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.workflows.video.Box;
 import java.awt.Graphics2D;
@@ -26,6 +28,15 @@ public record Lettering(int height) {
     /** The share of an object's box that a name may cover. */
     private static final double MOST_HIDDEN = 0.1;
 
+    /** A video shows the same texts in frame after frame. The limit is in pixels. */
+    private static final Cache<Text, BufferedImage> RENDERED = Caffeine.newBuilder()
+            .maximumWeight(4 << 20)
+            .<Text, BufferedImage>weigher((text, image) -> image.getWidth() * image.getHeight())
+            .executor(Runnable::run)
+            .build();
+
+    private record Text(String letters, int height, int colour, int stroke) {}
+
     public Lettering {
         NativeLibraries.load();
     }
@@ -45,6 +56,11 @@ public record Lettering(int height) {
      * @param stroke width of the lines that the letters are made of, pixels
      */
     public void draw(Graphics2D graphics, String text, int x, int y, int colour, int stroke) {
+        BufferedImage drawn = RENDERED.get(new Text(text, height, colour, stroke), any -> render(text, colour, stroke));
+        graphics.drawImage(drawn, x - stroke, y - height - stroke, null);
+    }
+
+    private BufferedImage render(String text, int colour, int stroke) {
         int baseline = height + stroke;
         int columns = width(text) + 2 * stroke;
         int rows = 2 * baseline;
@@ -59,7 +75,7 @@ public record Lettering(int height) {
         for (int i = 0; i < cover.length; i++) {
             drawn.setRGB(i % columns, i / columns, cover[i] << 24 | colour);
         }
-        graphics.drawImage(drawn, x - stroke, y - baseline, null);
+        return drawn;
     }
 
     /** Draws white text with a dark line around it in the middle of a box, and within the width of the image. */

@@ -2,10 +2,12 @@ package io.flowcut.activities.output;
 
 import io.flowcut.activities.objects.Rle;
 import java.awt.image.BufferedImage;
+import java.awt.image.DataBufferInt;
+import java.util.Arrays;
 
 /** Colours the masks of objects in an image, in the colours of {@link PalettePng}. Not thread-safe. */
 public final class MaskOverlay {
-    private static final double OPACITY = 0.55;
+    private static final int OPACITY_PERCENT = 55;
     private static final int COLOURS = 254;
     private static final int WHITE = 0xffffff;
     /** Widths of the line that fit into an image. */
@@ -14,7 +16,7 @@ public final class MaskOverlay {
     private final BufferedImage image;
     private final byte[] labels;
 
-    /** @param image is coloured by {@link #paint} */
+    /** @param image of {@link BufferedImage#TYPE_INT_RGB}; it is coloured by {@link #paint} */
     public MaskOverlay(BufferedImage image) {
         this.image = image;
         labels = new byte[image.getWidth() * image.getHeight()];
@@ -41,29 +43,35 @@ public final class MaskOverlay {
         int width = image.getWidth();
         // A line that is still seen when the image is reduced.
         int line = Math.max(1, width / LINE_SHARE);
-        for (int i = 0; i < labels.length; i++) {
-            int x = i % width;
-            int y = i / width;
-            byte inside = outlined[i];
-            boolean border = inside != 0
-                    && !(same(outlined, x - line, y, inside)
-                            && same(outlined, x + line, y, inside)
-                            && same(outlined, x, y - line, inside)
-                            && same(outlined, x, y + line, inside));
-            if (border) {
-                image.setRGB(x, y, WHITE);
-            } else if (labels[i] != 0) {
-                image.setRGB(x, y, blend(image.getRGB(x, y), palette, 3 * (labels[i] & 0xff)));
+        int[] colours = ((DataBufferInt) image.getRaster().getDataBuffer()).getData();
+        byte[] background = new byte[width];
+        for (int y = 0, row = 0; y < image.getHeight(); y++, row += width) {
+            if (!Arrays.equals(labels, row, row + width, background, 0, width)
+                    || !Arrays.equals(outlined, row, row + width, background, 0, width)) {
+                paintRow(y, outlined, line, palette, colours);
             }
         }
         return image;
     }
 
-    /** Whether a pixel belongs to an object; those beyond the image do. */
-    private boolean same(byte[] outlined, int x, int y, byte label) {
+    private void paintRow(int y, byte[] outlined, int line, byte[] palette, int[] colours) {
         int width = image.getWidth();
-        boolean outside = x < 0 || y < 0 || x >= width || y >= image.getHeight();
-        return outside || outlined[y * width + x] == label;
+        // Pixels beyond the image belong to the object, so a pixel at the edge is compared with itself.
+        int up = y < line ? 0 : line * width;
+        int down = y + line < image.getHeight() ? line * width : 0;
+        for (int x = 0, i = y * width; x < width; x++, i++) {
+            byte inside = outlined[i];
+            boolean border = inside != 0
+                    && ((x >= line && outlined[i - line] != inside)
+                            || (x + line < width && outlined[i + line] != inside)
+                            || outlined[i - up] != inside
+                            || outlined[i + down] != inside);
+            if (border) {
+                colours[i] = WHITE;
+            } else if (labels[i] != 0) {
+                colours[i] = blend(colours[i], palette, 3 * (labels[i] & 0xff));
+            }
+        }
     }
 
     private static int blend(int rgb, byte[] palette, int at) {
@@ -71,7 +79,7 @@ public final class MaskOverlay {
         for (int channel = 0; channel < 3; channel++) {
             int under = rgb >> (16 - 8 * channel) & 0xff;
             int over = palette[at + channel] & 0xff;
-            mixed = mixed << 8 | (int) Math.round((1 - OPACITY) * under + OPACITY * over);
+            mixed = mixed << 8 | ((100 - OPACITY_PERCENT) * under + OPACITY_PERCENT * over + 50) / 100;
         }
         return mixed;
     }

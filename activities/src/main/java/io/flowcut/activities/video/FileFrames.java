@@ -22,10 +22,12 @@ import io.flowcut.workflows.video.Warning;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Frames of a video file, as it was when it was probed. */
 final class FileFrames implements FrameSource {
-    private static final int THREADS = 1;
+    /** Each thread of a decoder holds frames of its own, and more than these gain little. */
+    private static final int MOST_THREADS = 8;
 
     /** Of large files that have been copied since they were probed. */
     private static final Cache<FileSystem.Entry, String> DIGESTS =
@@ -44,6 +46,9 @@ final class FileFrames implements FrameSource {
     private final FrameConverter converter;
     private final ReadingPattern pattern = new ReadingPattern();
     private final boolean damaged;
+
+    /** Of the decoders that are opened from now on. */
+    private int threads = 1;
 
     FileFrames(Storage storage, VideoInfo info, VideoIndex.File index, FrameSize size, SharedDecoders decoders) {
         // What a decoder makes of damage depends on the frames before, and labels must not depend on who read those.
@@ -103,7 +108,7 @@ final class FileFrames implements FrameSource {
                 AnimatedWebp.decodable(bytes(), file, storage),
                 file.toString(),
                 new Codecs(storage.extraCodecs()),
-                THREADS);
+                threads);
         return index.content() == null ? opened.unmirrored() : opened;
     }
 
@@ -123,6 +128,20 @@ final class FileFrames implements FrameSource {
         try (DecodedFrame frame = decode(wanted)) {
             return frame.image(converter, size, index.toneMapped(), file.toString());
         }
+    }
+
+    @Override
+    public Supplier<RgbImage> readDeferred(int wanted) {
+        // With several threads, a decoder conceals damage in another way.
+        threads = damaged ? 1 : Math.min(MOST_THREADS, Runtime.getRuntime().availableProcessors());
+        passThrough();
+        DecodedFrame frame = decode(wanted);
+        return () -> {
+            try (frame;
+                    FrameConverter own = new FrameConverter()) {
+                return frame.image(own, size, index.toneMapped(), file.toString());
+            }
+        };
     }
 
     @Override

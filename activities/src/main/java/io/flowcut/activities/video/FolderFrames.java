@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Frames of a folder, or an image in its place, each checked against the digest that the probe noted. */
 public record FolderFrames(
@@ -36,6 +37,11 @@ public record FolderFrames(
             throw FlowCutException.badInput(file, image.size() + " pixels, but the video has " + size);
         }
         return image;
+    }
+
+    @Override
+    public Supplier<RgbImage> readDeferred(int number) {
+        return () -> read(number);
     }
 
     /** A frame's file as it is decoded: the decoder reads the first page. */

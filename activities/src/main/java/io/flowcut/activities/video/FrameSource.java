@@ -3,12 +3,22 @@ package io.flowcut.activities.video;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.error.FlowCutException;
+import java.util.function.Supplier;
 import org.apache.commons.lang3.StringUtils;
 
 /** Frames of one video by index. Reading forward is cheap; going back may decode again. Not thread-safe. */
 public interface FrameSource extends AutoCloseable {
     /** @throws FlowCutException of type BadInput when the frame cannot be decoded or has another size */
     RgbImage read(int index);
+
+    /**
+     * Like {@link #read}, for a reader that has all cores to itself. It does only what has to be done in the order of the frames, and returns the rest of the work.
+     * That must be called exactly once, by any thread, and may be called after this source is closed.
+     */
+    default Supplier<RgbImage> readDeferred(int index) {
+        RgbImage image = read(index);
+        return () -> image;
+    }
 
     /** The green channel of what {@link #read} gives. A monochrome video file has it without a conversion to RGB. */
     default Plane green(int index) {

@@ -90,7 +90,7 @@ final class ExportCommand extends BaseCommand {
             required = true,
             paramLabel = "PATH",
             description =
-                    "The file to write; a folder for formats of many files, and for several videos in cvat, mot, mots, tiff and mp4. It may be in S3, except for folders with frames.")
+                    "The file to write; a folder for formats of many files, and for several videos in cvat, mot, mots, tiff and mp4. It may be in S3.")
     private String out;
 
     @Mixin
@@ -105,7 +105,8 @@ final class ExportCommand extends BaseCommand {
     @Option(
             names = "--every",
             paramLabel = "N",
-            description = "cvat: a keyframe every N frames; CVAT fills in those between. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Only every Nth labelled frame. In cvat, a keyframe every N frames; CVAT fills in those between. Default: ${DEFAULT-VALUE}.")
     private int every = 1;
 
     @Option(
@@ -292,13 +293,22 @@ final class ExportCommand extends BaseCommand {
                 throw FlowCutException.badInput(source, waiting > 0 ? "no frame is complete yet" : unmarked);
             }
         }
+        if (every > 1 && format.consistsOfFrames()) {
+            dataset.keepEvery(every);
+        }
     }
 
     private void write(Export export) {
         String part = video.orElse("") + "\n" + split.name().orElse("");
-        long objects = new ExportTarget(
-                        format, export, Output.root(place(given).toString()).toString(), part)
-                .write(replace.wanted);
+        long objects;
+        try (ExportDisplay display = new ExportDisplay(terminal())) {
+            objects = new ExportTarget(
+                            format,
+                            export.showing(display),
+                            Output.root(place(given).toString()).toString(),
+                            part)
+                    .write(replace.wanted);
+        }
         int videos = export.dataset().videos().size();
         printf("%d %s, %d objects -> %s%n", videos, videos == 1 ? "video" : "videos", objects, export.target());
         PolygonLoss loss = export.loss();

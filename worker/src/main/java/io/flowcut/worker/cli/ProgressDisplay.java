@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows the progress of a run: a bar on a terminal, else a line every few seconds. */
 final class ProgressDisplay implements JobListener {
-    private static final long LINE_NANOS = 5_000_000_000L;
+    static final long LINE_NANOS = 5_000_000_000L;
 
     private final RootCommand program;
 

@@ -74,7 +74,7 @@ public final class OwnOutputs {
      *
      * @param path of a file in the folder, with {@code /} between its parts
      */
-    public static void exported(FileSystem files, Location folder, String path) {
+    public static synchronized void exported(FileSystem files, Location folder, String path) {
         String name = StringUtils.substringBefore(path, '/');
         if (name.equals(path) && !IMAGE_OR_VIDEO.matcher(name).find()) {
             return;

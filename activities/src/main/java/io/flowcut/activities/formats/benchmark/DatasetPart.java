@@ -42,6 +42,7 @@ public final class DatasetPart implements LabelledDataset {
 
     private boolean classes = true;
     private boolean onlyComplete;
+    private boolean thinned;
     private MaskScores earlierScores = (video, track) -> track.masks();
 
     /** Gives the masks of a track their scores. */
@@ -77,6 +78,17 @@ public final class DatasetPart implements LabelledDataset {
     public void keepCompleteFrames() {
         onlyComplete = true;
         originals.removeIf(video -> completeOfOriginal(video).isEmpty());
+    }
+
+    /** Keeps the first of every so many labelled frames of each video. The tracks still have the masks of the other frames. */
+    public void keepEvery(int step) {
+        thinned = true;
+        for (LabelledVideo video : videos()) {
+            int[] labelled = labelledFrames(video);
+            BitSet frames = new BitSet();
+            IntStream.range(0, labelled.length).filter(i -> i % step == 0).forEach(i -> frames.set(labelled[i]));
+            kept.put(video.name(), frames);
+        }
     }
 
     /**
@@ -150,7 +162,9 @@ public final class DatasetPart implements LabelledDataset {
         }
         Set<Integer> labelled = Set.copyOf(Ints.asList(labelledFrames(video)));
         return all.clips(originals.get(video.index())).stream()
-                .filter(labelled::containsAll)
+                .map(clip -> thinned ? clip.stream().filter(labelled::contains).toList() : clip)
+                .filter(clip -> !clip.isEmpty() && labelled.containsAll(clip))
+                .distinct()
                 .toList();
     }
 

@@ -9,7 +9,6 @@ import io.flowcut.activities.output.SafeNames;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
-import io.flowcut.workflows.video.LabelledFrames;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
@@ -50,11 +49,9 @@ public interface LabelledDataset {
             this(id, category, score, /* crowd= */ false, masks, 0);
         }
 
-        /** The track in the labelled frames; empty where a person drew it in others alone. */
-        public Optional<LabelledTrack> in(LabelledFrames frames) {
-            return masks.stream().allMatch(mask -> frames.contains(mask.frame()))
-                    ? Optional.of(this)
-                    : only(frames::contains);
+        /** The track in some frames; empty if it has masks only in others. */
+        public Optional<LabelledTrack> in(IntPredicate frames) {
+            return masks.stream().allMatch(mask -> frames.test(mask.frame())) ? Optional.of(this) : only(frames);
         }
 
         /** The track in some frames, and without its parent, which may lie in others. Empty where it has no mask in them. */

@@ -12,8 +12,8 @@ import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Split;
-import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,10 +62,10 @@ final class CocoExport {
                     .with(images ->
                             export.toJson((dataset, json) -> write(dataset, sourceFiles(dataset, images), json)));
         }
-        return export.toImageFolder((images, folder) -> {
+        return export.toImageFolder((images, pipeline, folder) -> {
             LabelledDataset all = export.dataset();
             Function<LabelledVideo, String> sideOf = video -> all.validates(video) ? Split.VAL : Split.TRAIN;
-            images.write(folder, (video, frame) -> Optional.of("images/" + sideOf.apply(video) + "/"));
+            images.write(pipeline, folder, (video, frame) -> Optional.of("images/" + sideOf.apply(video) + "/"));
             export.noteDoubtfulMasks();
             long objects = 0;
             for (String side : all.videos().stream().map(sideOf).distinct().toList()) {
@@ -138,12 +138,12 @@ final class CocoExport {
         long annotations = 0;
         firstImage = 1;
         for (LabelledVideo video : dataset.videos()) {
-            LabelledFrames labelled = dataset.coverage(video).frames();
+            int[] labelled = dataset.labelledFrames(video);
             for (LabelledTrack track : dataset.eachTrack(video)) {
                 objects++;
                 doubts += dataset.isAssembled() && track.crowd() ? 1 : 0;
                 for (TrackMask mask : track.masks()) {
-                    if (mask.mask().area() > 0 && labelled.contains(mask.frame())) {
+                    if (mask.mask().area() > 0 && Arrays.binarySearch(labelled, mask.frame()) >= 0) {
                         json.writePOJO(new Annotation(
                                 ++annotations,
                                 firstImage + mask.frame(),

@@ -9,7 +9,6 @@ import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.Recording;
@@ -47,11 +46,6 @@ import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
-import java.awt.Graphics2D;
-import java.awt.image.BufferedImage;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,11 +58,6 @@ import java.util.function.DoubleSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.imageio.IIOImage;
-import javax.imageio.ImageIO;
-import javax.imageio.ImageWriteParam;
-import javax.imageio.ImageWriter;
-import javax.imageio.stream.MemoryCacheImageOutputStream;
 import org.apache.commons.lang3.StringUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +65,7 @@ import org.slf4j.LoggerFactory;
 /** The frames of a dataset: images beside its labels or, of what {@code flowcut label} wrote, the videos that were labelled. */
 public final class DatasetImages {
     private static final Logger LOG = LoggerFactory.getLogger(DatasetImages.class);
-    private static final float QUALITY = 0.93f;
+    private static final int JPEG_QUALITY = 93;
 
     private final LabelledDataset dataset;
     private final Storage storage;
@@ -239,22 +228,19 @@ public final class DatasetImages {
     }
 
     static final class Frames implements AutoCloseable {
-        private final IntFunction<BufferedImage> reader;
+        private final IntFunction<Supplier<RgbImage>> reader;
         private final DoubleSupplier pixelAspect;
         private final Runnable closer;
 
         /** @param pixelAspect width over height of a pixel */
-        Frames(IntFunction<BufferedImage> reader, DoubleSupplier pixelAspect, Runnable closer) {
+        Frames(IntFunction<Supplier<RgbImage>> reader, DoubleSupplier pixelAspect, Runnable closer) {
             this.reader = reader;
             this.pixelAspect = pixelAspect;
             this.closer = closer;
         }
 
-        DoubleSupplier pixelAspect() {
-            return pixelAspect;
-        }
-
-        BufferedImage read(int frame) {
+        /** As {@link FrameSource#readDeferred}. */
+        Supplier<RgbImage> read(int frame) {
             return reader.apply(frame);
         }
 
@@ -273,18 +259,19 @@ public final class DatasetImages {
     Frames open(LabelledVideo video) {
         Optional<FrameSource> own = dataset.open(video);
         if (own.isPresent()) {
-            return new Frames(frame -> own.get().read(frame).buffered(), () -> 1, own.get()::close);
+            return new Frames(own.get()::readDeferred, () -> 1, own.get()::close);
         }
         SourceVideo source = sources.get(video.name());
         if (source == null) {
-            return new Frames(frame -> image(video, frame), () -> 1, () -> {});
+            IntFunction<Supplier<RgbImage>> reader = frame -> {
+                Path file = file(video, frame);
+                return () -> decoded(file);
+            };
+            return new Frames(reader, () -> 1, () -> {});
         }
         VideoInfo info = labelled(source);
         FrameSource frames = VideoIndex.open(info, storage);
-        return new Frames(
-                frame -> frames.read(frame).buffered(),
-                () -> VideoIndex.pixelAspect(info, storage.artifacts()),
-                frames::close);
+        return new Frames(frames::readDeferred, () -> VideoIndex.pixelAspect(info, storage.artifacts()), frames::close);
     }
 
     /** Empty for images beside a dataset's labels. */
@@ -320,10 +307,6 @@ public final class DatasetImages {
                                 new FrameRange(0, video.frames()), format, frame -> decoded(file(video, frame)))));
     }
 
-    private BufferedImage image(LabelledVideo video, int frame) {
-        return opaque(FrameFiles.image(file(video, frame)));
-    }
-
     private RgbImage decoded(Path file) {
         return new ImageDecoder()
                 .decode(
@@ -340,6 +323,21 @@ public final class DatasetImages {
 
     /** The video as it was read when it was labelled. */
     VideoInfo labelled(SourceVideo source) {
+        return recorded(source).filter(info -> isUntouchedFile(source, info)).orElseGet(() -> probed(source));
+    }
+
+    /** Such a video needs no probe, which may decode all of it. */
+    private boolean isUntouchedFile(SourceVideo source, VideoInfo info) {
+        return info.source().uri().equals(source.uri())
+                && storage.artifacts().present(info.index()).isPresent()
+                && VideoIndex.of(info, storage.artifacts()) instanceof VideoIndex.File index
+                && storage.files()
+                        .statFile(Location.of(source.uri()))
+                        .filter(index::describes)
+                        .isPresent();
+    }
+
+    private VideoInfo probed(SourceVideo source) {
         VideoProber prober = new VideoProber(storage);
         VideoInfo now = prober.probe(prober.asLabelled(
                 new VideoSource(source.videoId(), source.uri(), Optional.empty()).with(settings(source)),
@@ -365,13 +363,10 @@ public final class DatasetImages {
         return labelled.count() == source.frames() ? settings : settings.between(labelled.first(), labelled.end());
     }
 
-    /** Writes the labelled frames under their names, as JPEG or PNG. */
-    void write(OutputFolder output, String folder) {
-        write(output, (video, frame) -> Optional.of(folder));
-    }
-
-    /** Writes each frame into the folder that is given for it, and leaves out those without one. */
-    void write(OutputFolder output, BiFunction<LabelledVideo, Integer, Optional<String>> folders) {
+    /** Writes each labelled frame under its name, as JPEG or PNG, into the folder that is given for it. Frames without a folder are left out. Returns the number of objects. */
+    long write(
+            FramePipeline pipeline, OutputFolder output, BiFunction<LabelledVideo, Integer, Optional<String>> folders) {
+        long objects = 0;
         for (LabelledVideo video : dataset.videos()) {
             List<String> names = dataset.frameNames(video);
             SeenObjects seen = new SeenObjects(dataset, video);
@@ -379,39 +374,22 @@ public final class DatasetImages {
                 for (int frame : dataset.labelledFrames(video)) {
                     Optional<String> folder = folders.apply(video, frame);
                     if (folder.isEmpty()) {
+                        pipeline.skip();
                         continue;
                     }
-                    BufferedImage image = seen.painted(frames.read(frame), frame);
-                    boolean png = names.get(frame).toLowerCase(Locale.ROOT).endsWith(".png");
-                    output.write(folder.get() + names.get(frame), png ? ImageEncoder.png(image) : jpeg(image));
+                    String file = folder.get() + names.get(frame);
+                    Supplier<RgbImage> image = frames.read(frame);
+                    pipeline.add(video, () -> write(output, file, seen.painted(image.get(), frame)));
                 }
             }
+            objects += seen.count();
         }
+        return objects;
     }
 
-    /** A copy without transparency. */
-    static BufferedImage opaque(BufferedImage image) {
-        BufferedImage copy = new BufferedImage(image.getWidth(), image.getHeight(), BufferedImage.TYPE_INT_RGB);
-        Graphics2D graphics = copy.createGraphics();
-        graphics.drawImage(image, 0, 0, null);
-        graphics.dispose();
-        return copy;
-    }
-
-    static byte[] jpeg(BufferedImage image) {
-        ImageWriter writer = ImageIO.getImageWritersByFormatName("jpeg").next();
-        ByteArrayOutputStream jpeg = new ByteArrayOutputStream();
-        try (MemoryCacheImageOutputStream out = new MemoryCacheImageOutputStream(jpeg)) {
-            ImageWriteParam quality = writer.getDefaultWriteParam();
-            quality.setCompressionMode(ImageWriteParam.MODE_EXPLICIT);
-            quality.setCompressionQuality(QUALITY);
-            writer.setOutput(out);
-            writer.write(null, new IIOImage(image, null, null), quality);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            writer.dispose();
-        }
-        return jpeg.toByteArray();
+    /** Writes an image as PNG or JPEG, by the ending of the file. */
+    static void write(OutputFolder output, String file, RgbImage image) {
+        boolean png = file.toLowerCase(Locale.ROOT).endsWith(".png");
+        output.write(file, png ? ImageEncoder.png(image) : ImageEncoder.jpeg(image, JPEG_QUALITY));
     }
 }

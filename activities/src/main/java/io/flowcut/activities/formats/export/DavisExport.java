@@ -9,6 +9,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.LayeredMasks;
@@ -34,6 +35,10 @@ final class DavisExport {
     private DavisExport() {}
 
     static long write(Export export) {
+        return export.inParallel(pipeline -> write(export, pipeline));
+    }
+
+    private static long write(Export export, FramePipeline pipeline) {
         LabelledDataset dataset = export.dataset();
         OutputFolder output = export.folder();
         export.requireOwnNames("");
@@ -48,13 +53,14 @@ final class DavisExport {
                         video.name(), tracks.size() + " objects, but a PNG has room for " + LayeredMasks.MAX_LABEL);
             }
             tracks.sort(Comparator.comparingDouble(LabelledTrack::score).reversed());
-            write(dataset, video, tracks, output);
+            write(dataset, video, tracks, pipeline, output);
             objects += tracks.size();
             ObjectNode entry = meta.withObjectProperty("videos").putObject(video.fileName());
             ObjectNode labels = entry.putObject("objects");
             tracks.forEach(track -> labels.putObject(String.valueOf(labels.size() + 1))
                     .put("category", classes.getOrDefault(track.category(), ClassNames.NONE)));
         }
+        pipeline.finish();
         if (hasMeta) {
             output.write(META, meta.toPrettyString() + "\n");
         }
@@ -75,7 +81,11 @@ final class DavisExport {
     }
 
     private static void write(
-            LabelledDataset dataset, LabelledVideo video, List<LabelledTrack> tracks, OutputFolder output) {
+            LabelledDataset dataset,
+            LabelledVideo video,
+            List<LabelledTrack> tracks,
+            FramePipeline pipeline,
+            OutputFolder output) {
         List<LayeredMasks.Layer> layers = new ComputedList<>(
                 tracks.size(), i -> new LayeredMasks.Layer(i + 1, tracks.get(i).masks()));
         LayeredMasks masks = new LayeredMasks(video.width(), video.height(), layers);
@@ -86,8 +96,9 @@ final class DavisExport {
         });
         Rle ignored = dataset.coverage(video).ignored();
         for (int frame : dataset.labelledFrames(video)) {
-            byte[] image = PalettePng.encode(masks.paint(frame, ignored));
-            output.write(video.fileName() + "/" + names.get(frame) + ".png", image);
+            LabelMap map = masks.paint(frame, ignored).copy();
+            String file = video.fileName() + "/" + names.get(frame) + ".png";
+            pipeline.add(video, () -> output.write(file, PalettePng.encode(map)));
         }
     }
 }

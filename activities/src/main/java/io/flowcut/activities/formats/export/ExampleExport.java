@@ -7,7 +7,6 @@ import io.flowcut.activities.classes.TrackEmbeddings;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
-import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.FramesOrGrey;
@@ -15,7 +14,6 @@ import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.SafeNames;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.FlowCutException;
-import java.awt.image.BufferedImage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -40,7 +38,8 @@ public record ExampleExport(LabelledDataset dataset, DatasetImages images) {
     private record View(LabelledVideo video, long track, int category, double score, TrackMask mask) {}
 
     static long write(Export export) {
-        return export.toImageFolder((images, folder) -> new ExampleExport(export.dataset(), images).writeBest(folder));
+        return export.toImageFolder(
+                (images, pipeline, folder) -> new ExampleExport(export.dataset(), images).writeBest(folder));
     }
 
     /** Writes {@code CLASS/VIDEO_TRACK.png} for the best tracks of each class; returns how many. */
@@ -109,18 +108,10 @@ public record ExampleExport(LabelledDataset dataset, DatasetImages images) {
         byVideo.forEach((video, ofVideo) -> {
             try (DatasetImages.Frames frames = images.open(video)) {
                 for (View view : ofVideo) {
-                    cropped.accept(view, ObjectCrop.of(rgb(frames.read(view.mask.frame())), view.mask.mask()));
+                    cropped.accept(
+                            view, ObjectCrop.of(frames.read(view.mask.frame()).get(), view.mask.mask()));
                 }
             }
         });
-    }
-
-    private static RgbImage rgb(BufferedImage image) {
-        int[] colours = image.getRGB(0, 0, image.getWidth(), image.getHeight(), null, 0, image.getWidth());
-        byte[] pixels = new byte[3 * colours.length];
-        for (int i = 0; i < pixels.length; i++) {
-            pixels[i] = (byte) (colours[i / 3] >> (16 - 8 * (i % 3)));
-        }
-        return new RgbImage(image.getWidth(), image.getHeight(), pixels);
     }
 }

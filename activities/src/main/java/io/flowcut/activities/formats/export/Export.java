@@ -15,7 +15,6 @@ import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -23,14 +22,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 
 /**
  * One export: the dataset, where it goes, and what the user is told afterwards. Methods that write return the number of objects.
  *
  * @param target a file or a folder, as the user named it
- * @param every frames from one keyframe to the next, in formats that have keyframes
+ * @param every frames from one keyframe or page to the next, in formats that consist of tracks
  * @param notes what the format could not hold, a line each
  * @param written the paths of the files in the target folder, or in the folder of the target file
  */
@@ -41,6 +39,7 @@ public record Export(
         int every,
         TableOptions table,
         Images images,
+        Progress progress,
         PolygonLoss loss,
         List<String> notes,
         Set<String> written) {
@@ -49,6 +48,15 @@ public record Export(
     /** Opens the frames of the dataset for as long as a format reads them. */
     public interface Images {
         long with(ToLongFunction<DatasetImages> reader);
+    }
+
+    /** Is told how many frames were written, in formats that have an image for each. */
+    public interface Progress {
+        void at(long done, long total);
+    }
+
+    interface FolderWriter {
+        long write(DatasetImages images, FramePipeline pipeline, OutputFolder folder);
     }
 
     interface VideoWriter {
@@ -68,17 +76,21 @@ public record Export(
                 every,
                 table,
                 images,
+                (done, total) -> {},
                 new PolygonLoss(),
                 new ArrayList<>(),
                 ConcurrentHashMap.newKeySet());
     }
 
-    /** The target as an absolute path, for the formats that need one. */
-    Path out() {
+    public Export showing(Progress shown) {
+        return new Export(dataset, files, target, every, table, images, shown, loss, notes, written);
+    }
+
+    /** The target, with an absolute path if it is on a disk. */
+    Location out() {
         return target.path()
-                .orElseThrow(() -> FlowCutException.config("--out: " + target + ": this format is written to a disk"))
-                .toAbsolutePath()
-                .normalize();
+                .map(path -> Location.of(path.toAbsolutePath().normalize()))
+                .orElse(target);
     }
 
     boolean isFile(String ending) {
@@ -87,8 +99,7 @@ public record Export(
 
     /** The target as a folder. */
     OutputFolder folder() {
-        return OutputFolder.ofExports(files, target.path().isPresent() ? Location.of(out()) : target)
-                .telling(written::add);
+        return OutputFolder.ofExports(files, out()).telling(written::add);
     }
 
     /** The folder that the target lies in. */
@@ -140,20 +151,29 @@ public record Export(
         return writer.write(videos.get(0), around(), target.name());
     }
 
+    /** Runs a writer that adds the work on its frames to a pipeline, and waits for that work. */
+    long inParallel(ToLongFunction<FramePipeline> writer) {
+        try (FramePipeline pipeline = new FramePipeline(this)) {
+            long objects = writer.applyAsLong(pipeline);
+            pipeline.finish();
+            return objects;
+        }
+    }
+
     /**
-     * The target is a folder on a disk. The export is staged, and each of its folders then replaces an earlier one as a whole, since earlier images would pass for a
+     * The target is a folder. The export is staged, and each of its folders then replaces an earlier one as a whole, since earlier images would pass for a
      * part of it.
      */
-    long toImageFolder(ToLongBiFunction<DatasetImages, OutputFolder> writer) {
-        Location out = Location.of(out());
+    long toImageFolder(FolderWriter writer) {
+        Location out = out();
         Location staging = out.resolve(STAGING);
         return images.with(opened -> {
             // A killed export may have left it.
             files.deleteAll(staging);
             try {
                 Set<String> staged = ConcurrentHashMap.newKeySet();
-                long objects = writer.applyAsLong(
-                        opened, OutputFolder.of(out().resolve(STAGING)).telling(staged::add));
+                OutputFolder folder = new OutputFolder(files, staging.uri()).telling(staged::add);
+                long objects = inParallel(pipeline -> writer.write(opened, pipeline, folder));
                 written.addAll(staged);
                 List<FileSystem.Entry> entries = new ArrayList<>();
                 files.list(staging, entries::add);

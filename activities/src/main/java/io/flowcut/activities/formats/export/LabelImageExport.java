@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /** The tracks of a video as TIFF images of 16 bits. Their ids are the labels, unless one is too large; masks overlap as {@link LayeredMasks} has it. */
@@ -53,9 +55,17 @@ final class LabelImageExport {
     /** A stack for each video, with a page for each of its frames. */
     static long writeStacks(Export export) {
         export.requireOwnNames(".tif");
+        ToIntFunction<LabelledVideo> pages = video -> (video.frames() - 1) / export.every() + 1;
+        long total =
+                export.dataset().videos().stream().mapToLong(pages::applyAsInt).sum();
+        AtomicLong done = new AtomicLong();
         return export.toFileForEachVideo(".tif", (video, folder, file) -> {
             LabelImageExport images = new LabelImageExport(export, video);
-            folder.write(file, out -> LabelTiff.write(new ComputedList<>(video.frames(), images.masks::paint), out));
+            List<LabelMap> stack = new ComputedList<>(pages.applyAsInt(video), page -> {
+                export.progress().at(done.incrementAndGet(), total);
+                return images.masks.paint(page * export.every());
+            });
+            folder.write(file, out -> LabelTiff.write(stack, out));
             return images.tracks.size();
         });
     }
@@ -63,6 +73,10 @@ final class LabelImageExport {
     /** A result of the {@linkplain CellTracking Cell Tracking Challenge} for each video. */
     static long writeChallenge(Export export) {
         export.requireOwnNames("_RES");
+        return export.inParallel(pipeline -> writeChallenge(export, pipeline));
+    }
+
+    private static long writeChallenge(Export export, FramePipeline pipeline) {
         long objects = 0;
         for (LabelledVideo video : export.dataset().videos()) {
             int[] frames = export.dataset().labelledFrames(video);
@@ -70,7 +84,7 @@ final class LabelImageExport {
                 export.note(video.name()
                         + ": the labelled frames are numbered from 0, since the format has no room for others");
             }
-            objects += new LabelImageExport(export, video).writeResult(frames, export.folder());
+            objects += new LabelImageExport(export, video).writeResult(frames, pipeline, export.folder());
         }
         return objects;
     }
@@ -82,7 +96,7 @@ final class LabelImageExport {
     }
 
     /** A label must be in every frame from its first to its last. So after a gap, a track goes on under a new one, whose parent is the one before. */
-    private int writeResult(int[] frames, OutputFolder output) {
+    private int writeResult(int[] frames, FramePipeline pipeline, OutputFolder output) {
         String folder = video.fileName() + "_RES";
         String name = "mask%0" + Math.max(3, String.valueOf(frames.length).length()) + "d.tif";
         // The masks of an earlier export would pass for further frames.
@@ -90,7 +104,7 @@ final class LabelImageExport {
         Map<Integer, Piece> pieces = new TreeMap<>();
         Map<Integer, Piece> latest = new HashMap<>();
         for (int t = 0; t < frames.length; t++) {
-            LabelMap map = masks.paint(frames[t]);
+            LabelMap map = masks.paint(frames[t]).copy();
             int[] table = map.areas();
             table[0] = 0;
             for (int own = 1; own < table.length; own++) {
@@ -104,9 +118,11 @@ final class LabelImageExport {
                     table[own] = now.label();
                 }
             }
-            LabelMap page = LabelMap.deep(map.width(), map.height(), i -> table[map.label(i)]);
-            output.write(
-                    folder + "/" + String.format(Locale.ROOT, name, t), out -> LabelTiff.write(List.of(page), out));
+            String file = folder + "/" + String.format(Locale.ROOT, name, t);
+            pipeline.add(video, () -> {
+                LabelMap page = LabelMap.deep(map.width(), map.height(), i -> table[map.label(i)]);
+                output.write(file, out -> LabelTiff.write(List.of(page), out));
+            });
         }
         for (LabelledTrack track : tracks) {
             Piece child = pieces.get(label(track.id()));

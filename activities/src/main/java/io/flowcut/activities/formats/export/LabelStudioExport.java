@@ -13,14 +13,15 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Bisection;
-import io.flowcut.workflows.video.LabelledFrames;
-import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.imageio.stream.MemoryCacheImageOutputStream;
 import org.apache.commons.lang3.function.FailableBiConsumer;
@@ -41,6 +43,7 @@ import org.apache.commons.lang3.function.FailableBiConsumer;
  */
 final class LabelStudioExport {
     private static final String MODEL = "FlowCut";
+    private static final String IMAGES = "images.json";
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     /** The bits that the length of a run may have. */
@@ -51,6 +54,7 @@ final class LabelStudioExport {
     private final LabelledDataset dataset;
     private final Map<Integer, String> classes;
     private final DatasetImages images;
+    private final FramePipeline pipeline;
     private final OutputFolder output;
     private final String root;
 
@@ -59,17 +63,21 @@ final class LabelStudioExport {
 
     private long objects;
 
-    private LabelStudioExport(Export export, DatasetImages images, OutputFolder output) {
+    private record EncodedFrame(byte[] planes, String task) {}
+
+    private LabelStudioExport(Export export, DatasetImages images, FramePipeline pipeline, OutputFolder output) {
         dataset = export.dataset();
         classes = dataset.categoryNames();
         this.images = images;
+        this.pipeline = pipeline;
         this.output = output;
         dataset.videos().forEach(video -> rates.put(video.name(), new FrameRates(export, images).played(video)));
-        root = "/data/local-files/?d=" + encoded(export.out().getFileName().toString()) + "/";
+        root = "/data/local-files/?d=" + encoded(export.out().name()) + "/";
     }
 
     static long write(Export export) {
-        return export.toImageFolder((images, folder) -> new LabelStudioExport(export, images, folder).writeAll());
+        return export.toImageFolder(
+                (images, pipeline, folder) -> new LabelStudioExport(export, images, pipeline, folder).writeAll());
     }
 
     private static String encoded(String name) {
@@ -78,7 +86,7 @@ final class LabelStudioExport {
 
     private long writeAll() {
         output.write("video.json", out -> tasks(out, this::writeVideo));
-        output.write("images.json", out -> tasks(out, this::writeImages));
+        output.write(IMAGES, out -> tasks(out, this::writeImages));
         String labels = classes.values().stream()
                 .map(name -> "<Label value=\"" + escaped(name) + "\"/>")
                 .collect(Collectors.joining());
@@ -125,11 +133,10 @@ final class LabelStudioExport {
 
     private void writeVideo(JsonGenerator json, LabelledVideo video) throws IOException {
         // The copy of the video has the labelled frames alone.
-        LabelledFrames frames = dataset.coverage(video).frames();
-        List<LabelledTrack> tracks = dataset.tracks(video).stream()
-                .flatMap(track -> track.in(frames).stream())
-                .toList();
         int[] labelled = dataset.labelledFrames(video);
+        List<LabelledTrack> tracks = dataset.tracks(video).stream()
+                .flatMap(track -> track.in(frame -> Arrays.binarySearch(labelled, frame) >= 0).stream())
+                .toList();
         List<JsonNode> result = ComputedList.of(tracks, track -> {
             ObjectNode region = region(NODES.objectNode(), track, "videorectangle", "box", "video");
             ObjectNode value = region.putObject("value");
@@ -142,7 +149,8 @@ final class LabelStudioExport {
             return region;
         });
         String url = root + "videos/" + encoded(video.fileName()) + ".mp4";
-        task(json, NODES.objectNode().put("video", url).put("fps", rate(video)), new ArrayNode(NODES, result));
+        json.writeTree(
+                task(NODES.objectNode().put("video", url).put("fps", rate(video)), new ArrayNode(NODES, result)));
         objects += tracks.size();
     }
 
@@ -158,7 +166,7 @@ final class LabelStudioExport {
         return keyframe.put("time", (mask.frame() + 1) / rate(video));
     }
 
-    private void writeImages(JsonGenerator json, LabelledVideo video) throws IOException {
+    private void writeImages(JsonGenerator json, LabelledVideo video) {
         String name = video.fileName();
         SeenObjects seen = new SeenObjects(dataset, video);
         List<String> names = dataset.frameNames(video);
@@ -167,23 +175,35 @@ final class LabelStudioExport {
             try (DatasetImages.Frames frames = images.open(video);
                     Mp4Writer writer = frames.mp4(mp4, video, rate(video))) {
                 for (int frame : dataset.labelledFrames(video)) {
-                    BufferedImage image = seen.painted(frames.read(frame), frame);
-                    writer.add(image);
                     String file = Location.stemOfPath(names.get(frame)) + ".jpg";
-                    output.write("images/" + name + "/" + file, DatasetImages.jpeg(image));
-                    ArrayNode result = NODES.arrayNode();
-                    for (SeenObject object : seen.in(frame)) {
-                        mask(result.addObject(), object, video);
-                    }
                     String url = root + "images/" + encoded(name) + "/" + encoded(file);
-                    task(json, NODES.objectNode().put("image", url), result);
+                    Supplier<RgbImage> decoded = frames.read(frame);
+                    Supplier<EncodedFrame> encoding = () -> {
+                        RgbImage image = seen.painted(decoded.get().resized(video.width(), video.height()), frame);
+                        DatasetImages.write(output, "images/" + name + "/" + file, image);
+                        ArrayNode masks = NODES.arrayNode();
+                        seen.in(frame).forEach(object -> mask(masks.addObject(), object, video));
+                        return new EncodedFrame(
+                                writer.planes(image),
+                                task(NODES.objectNode().put("image", url), masks)
+                                        .toString());
+                    };
+                    pipeline.add(video, encoding, result -> {
+                        writer.add(result.planes());
+                        try {
+                            json.writeRawValue(result.task());
+                        } catch (IOException e) {
+                            throw FlowCutException.storage(IMAGES, "cannot be written: " + e.getMessage(), e);
+                        }
+                    });
                 }
+                pipeline.finish();
             }
             output.copy(mp4, "videos/" + name + ".mp4");
         }
     }
 
-    private void mask(ObjectNode node, SeenObject object, LabelledVideo video) throws IOException {
+    private void mask(ObjectNode node, SeenObject object, LabelledVideo video) {
         region(node, object.track(), "brushlabels", "mask", "image");
         node.put("original_width", video.width()).put("original_height", video.height());
         node.put("image_rotation", 0);
@@ -200,18 +220,18 @@ final class LabelStudioExport {
         return node.put("from_name", from).put("to_name", to).put("score", track.score());
     }
 
-    private static void task(JsonGenerator json, ObjectNode data, ArrayNode result) throws IOException {
+    private static ObjectNode task(ObjectNode data, ArrayNode result) {
         ObjectNode task = NODES.objectNode();
         task.set("data", data);
         task.putArray("predictions").addObject().put("model_version", MODEL).set("result", result);
-        json.writeTree(task);
+        return task;
     }
 
     /**
      * A mask as Label Studio's brush keeps it: an image with four equal bytes a pixel, packed by rle-pack of thi.ng/umbrella. After the
      * header come runs: a bit 1, the number of the size of the length, the length less 1, and the value.
      */
-    private static byte[] packed(byte[] pixels) throws IOException {
+    private static byte[] packed(byte[] pixels) {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (MemoryCacheImageOutputStream bits = new MemoryCacheImageOutputStream(packed)) {
             bits.writeInt(4 * pixels.length);
@@ -220,16 +240,16 @@ final class LabelStudioExport {
                 bits.writeBits(length - 1, 4);
             }
             for (int start = 0, end = 0; start < pixels.length; start = end) {
-                while (end < pixels.length && end - start < LONGEST_RUN / 4 && pixels[end] == pixels[start]) {
-                    end++;
-                }
+                int limit = Math.min(pixels.length, start + LONGEST_RUN / 4);
+                int change = Arrays.mismatch(pixels, start, limit - 1, pixels, start + 1, limit);
+                end = change < 0 ? limit : start + change + 1;
                 int length = 4 * (end - start);
                 int size = Bisection.count(LENGTHS.length, i -> 1 << LENGTHS[i] < length);
-                bits.writeBit(1);
-                bits.writeBits(size, 2);
-                bits.writeBits(length - 1, LENGTHS[size]);
-                bits.writeBits(pixels[start] == 0 ? 0 : 255, 8);
+                long run = (0b100L | size) << LENGTHS[size] | (length - 1);
+                bits.writeBits(run << 8 | (pixels[start] == 0 ? 0 : 255), 3 + LENGTHS[size] + 8);
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return packed.toByteArray();
     }

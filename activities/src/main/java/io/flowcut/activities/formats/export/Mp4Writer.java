@@ -1,18 +1,24 @@
 package io.flowcut.activities.formats.export;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
+import io.flowcut.activities.image.PlaneFilter;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.error.FlowCutException;
-import java.awt.Graphics2D;
 import java.awt.image.BufferedImage;
-import java.awt.image.DataBufferByte;
+import java.awt.image.DataBufferInt;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.apache.commons.lang3.function.FailableRunnable;
 import org.bytedeco.ffmpeg.global.avcodec;
 import org.bytedeco.ffmpeg.global.avutil;
+import org.bytedeco.javacpp.IntPointer;
 import org.bytedeco.javacv.FFmpegFrameRecorder;
 import org.bytedeco.javacv.Frame;
 import org.bytedeco.javacv.FrameRecorder;
+import org.bytedeco.opencv.global.opencv_core;
+import org.bytedeco.opencv.global.opencv_imgproc;
+import org.bytedeco.opencv.opencv_core.Mat;
+import org.bytedeco.opencv.opencv_core.Rect;
 
 /** Writes an MP4 file that any browser plays: H.264, whose sides are even; an odd one loses a pixel. */
 final class Mp4Writer implements AutoCloseable {
@@ -21,17 +27,22 @@ final class Mp4Writer implements AutoCloseable {
 
     private final Path file;
     private final FFmpegFrameRecorder recorder;
-    private final BufferedImage image;
+    private final int width;
+    private final int height;
 
     Mp4Writer(Path file, int width, int height, double framesPerSecond, double pixelAspect) {
         NativeLibraries.loadVideo();
         avutil.av_log_set_level(avutil.AV_LOG_QUIET);
         this.file = file;
-        image = new BufferedImage(width / 2 * 2, height / 2 * 2, BufferedImage.TYPE_3BYTE_BGR);
-        recorder = new FFmpegFrameRecorder(file.toFile(), image.getWidth(), image.getHeight());
+        this.width = width / 2 * 2;
+        this.height = height / 2 * 2;
+        recorder = new FFmpegFrameRecorder(file.toFile(), this.width, this.height);
         recorder.setFormat("mp4");
         recorder.setVideoCodec(avcodec.AV_CODEC_ID_H264);
         recorder.setPixelFormat(avutil.AV_PIX_FMT_YUV420P);
+        // OpenCV converts by BT.601. Without this tag, players take a large video for BT.709.
+        recorder.setVideoOption("colorspace", "smpte170m");
+        recorder.setVideoOption("color_range", "tv");
         recorder.setFrameRate(framesPerSecond);
         recorder.setAspectRatio(pixelAspect);
         recorder.setVideoBitrate((int) Math.min(50e6, BITS_PER_PIXEL * width * height * framesPerSecond));
@@ -55,14 +66,32 @@ final class Mp4Writer implements AutoCloseable {
         }
     }
 
-    void add(BufferedImage frame) {
-        Graphics2D graphics = image.createGraphics();
-        graphics.drawImage(frame, 0, 0, null);
-        graphics.dispose();
-        ByteBuffer pixels = ByteBuffer.wrap(((DataBufferByte) image.getRaster().getDataBuffer()).getData());
-        int width = image.getWidth();
+    /** Converts a frame of the video's size for {@link #add}. Any thread may call it. */
+    byte[] planes(RgbImage frame) {
+        return planes(
+                PlaneFilter.mat(frame.pixels(), frame.width(), frame.height(), 3), opencv_imgproc.COLOR_RGB2YUV_I420);
+    }
+
+    /** The same for a frame of {@link BufferedImage#TYPE_INT_RGB}. */
+    byte[] planes(BufferedImage frame) {
+        Mat pixels = new Mat(frame.getHeight(), frame.getWidth(), opencv_core.CV_8UC4);
+        new IntPointer(pixels.data()).put(((DataBufferInt) frame.getRaster().getDataBuffer()).getData());
+        return planes(pixels, opencv_imgproc.COLOR_BGRA2YUV_I420);
+    }
+
+    private byte[] planes(Mat pixels, int conversion) {
+        try (pixels;
+                Rect even = new Rect(0, 0, width, height);
+                Mat cut = new Mat(pixels, even);
+                Mat planes = new Mat()) {
+            opencv_imgproc.cvtColor(cut, planes, conversion);
+            return PlaneFilter.bytes(planes);
+        }
+    }
+
+    void add(byte[] planes) {
         call(() -> recorder.recordImage(
-                width, image.getHeight(), Frame.DEPTH_UBYTE, 3, 3 * width, avutil.AV_PIX_FMT_BGR24, pixels));
+                width, height, Frame.DEPTH_UBYTE, 1, width, avutil.AV_PIX_FMT_YUV420P, ByteBuffer.wrap(planes)));
     }
 
     @Override

@@ -5,24 +5,28 @@ import io.flowcut.activities.objects.Polygons;
 import io.flowcut.activities.objects.Rle;
 import java.util.List;
 
-/** Makes polygons of masks, and keeps account of what that loses. */
+/** Makes polygons of masks, and keeps account of what that loses. Thread-safe. */
 public final class PolygonLoss {
     private double sum;
     private long polygons;
 
     double[] polygon(Rle mask) {
         double[] polygon = Outline.of(mask);
-        sum += Polygons.rasterize(List.of(polygon), mask.width(), mask.height()).iou(mask);
-        polygons++;
+        count(Polygons.rasterize(List.of(polygon), mask.width(), mask.height()).iou(mask));
         return polygon;
     }
 
-    public long polygons() {
+    private synchronized void count(double iou) {
+        sum += iou;
+        polygons++;
+    }
+
+    public synchronized long polygons() {
         return polygons;
     }
 
     /** Mean IoU of the polygons with their masks; 1 where there is none. */
-    public double meanIou() {
+    public synchronized double meanIou() {
         return polygons == 0 ? 1 : sum / polygons;
     }
 }

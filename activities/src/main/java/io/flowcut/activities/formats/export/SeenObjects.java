@@ -3,25 +3,27 @@ package io.flowcut.activities.formats.export;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
-import java.awt.image.BufferedImage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The objects of a video, as each of its frames shows them. */
+/** The objects of a video, as each of its frames shows them. Thread-safe. */
 final class SeenObjects {
     /** The colour that Ultralytics pads images with. */
-    private static final int GREY = 0x727272;
+    private static final byte GREY = 0x72;
 
     private final List<LabelledTrack> tracks;
     private final MasksByFrame<LabelledTrack> masks;
     private final Coverage coverage;
+    private final int[] labelled;
     private final boolean crowdsAreDoubts;
 
     record SeenObject(LabelledTrack track, Rle mask, double score) {}
@@ -29,6 +31,7 @@ final class SeenObjects {
     SeenObjects(LabelledDataset dataset, LabelledVideo video) {
         tracks = dataset.tracks(video);
         coverage = dataset.coverage(video);
+        labelled = dataset.labelledFrames(video);
         crowdsAreDoubts = dataset.isAssembled();
         masks = new MasksByFrame<>(tracks, LabelledTrack::masks);
     }
@@ -51,7 +54,7 @@ final class SeenObjects {
      * An image to train on: grey where nobody looked, since the objects there have no labels. What a person drew there stays. Doubtful masks are grey too,
      * since most trainers drop crowds and learn their pixels as background.
      */
-    BufferedImage painted(BufferedImage image, int frame) {
+    RgbImage painted(RgbImage image, int frame) {
         List<Rle> unknown =
                 new ArrayList<>(Stream.ofNullable(coverage.ignored()).toList());
         List<Rle> objects = new ArrayList<>();
@@ -59,16 +62,26 @@ final class SeenObjects {
         if (unknown.isEmpty()) {
             return image;
         }
-        Rle unseen = Rle.union(unknown).without(objects);
-        BufferedImage copy = DatasetImages.opaque(image);
-        unseen.forEachPixel(pixel -> copy.setRGB(pixel % copy.getWidth(), pixel / copy.getWidth(), GREY));
-        return copy;
+        int width = image.width();
+        byte[] unseen = Rle.union(unknown)
+                .without(objects)
+                .resized(width, image.height())
+                .decode()
+                .pixels();
+        byte[] pixels = image.pixels().clone();
+        for (int i = 0; i < unseen.length; i++) {
+            if (unseen[i] != 0) {
+                pixels[3 * i] = GREY;
+                pixels[3 * i + 1] = GREY;
+                pixels[3 * i + 2] = GREY;
+            }
+        }
+        return new RgbImage(width, image.height(), pixels);
     }
 
     /** How many are seen in a labelled frame. */
     long count() {
-        Predicate<TrackMask> seen =
-                mask -> mask.mask().area() > 0 && coverage.frames().contains(mask.frame());
+        Predicate<TrackMask> seen = mask -> mask.mask().area() > 0 && Arrays.binarySearch(labelled, mask.frame()) >= 0;
         return tracks.stream()
                 .filter(track -> !isDoubt(track) && track.masks().stream().anyMatch(seen))
                 .mapToLong(LabelledTrack::id)

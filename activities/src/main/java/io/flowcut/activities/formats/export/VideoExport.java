@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.output.Lettering;
 import io.flowcut.activities.output.MaskOverlay;
 import io.flowcut.activities.output.OutputFolder;
@@ -11,6 +12,7 @@ import java.awt.image.BufferedImage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** A video to look at: the frames with coloured masks and the numbers and classes of their tracks. */
 final class VideoExport {
@@ -18,12 +20,17 @@ final class VideoExport {
 
     static long write(Export export) {
         return export.images()
-                .with(images -> export.toFileForEachVideo(
-                        ".mp4", (video, folder, file) -> write(export, images, video, folder, file)));
+                .with(images -> export.inParallel(pipeline -> export.toFileForEachVideo(
+                        ".mp4", (video, folder, file) -> write(export, images, pipeline, video, folder, file))));
     }
 
     private static long write(
-            Export export, DatasetImages images, LabelledVideo video, OutputFolder output, String file) {
+            Export export,
+            DatasetImages images,
+            FramePipeline pipeline,
+            LabelledVideo video,
+            OutputFolder output,
+            String file) {
         LabelledDataset dataset = export.dataset();
         SeenObjects seen = new SeenObjects(dataset, video);
         Map<Integer, String> classes = dataset.classNames();
@@ -33,16 +40,22 @@ final class VideoExport {
             try (DatasetImages.Frames frames = images.open(video);
                     Mp4Writer writer = frames.mp4(mp4, video, new FrameRates(export, images).played(video))) {
                 for (int frame : labelled) {
-                    writer.add(paint(frames.read(frame), seen.in(frame), classes));
+                    Supplier<RgbImage> image = frames.read(frame);
+                    pipeline.add(
+                            video,
+                            () -> writer.planes(
+                                    paint(image.get().resized(video.width(), video.height()), seen.in(frame), classes)),
+                            writer::add);
                 }
+                pipeline.finish();
             }
             output.copy(mp4, file);
         }
         return seen.count();
     }
 
-    private static BufferedImage paint(BufferedImage frame, List<SeenObject> objects, Map<Integer, String> classes) {
-        MaskOverlay overlay = new MaskOverlay(frame);
+    private static BufferedImage paint(RgbImage frame, List<SeenObject> objects, Map<Integer, String> classes) {
+        MaskOverlay overlay = new MaskOverlay(frame.buffered());
         objects.forEach(object -> overlay.add((int) object.track().id(), object.mask()));
         BufferedImage painted = overlay.paint();
         Lettering letters = new Lettering(Math.max(9, painted.getHeight() / 32));

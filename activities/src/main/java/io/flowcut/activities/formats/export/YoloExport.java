@@ -7,16 +7,19 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
 import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.SafeNames;
 import io.flowcut.activities.output.Split;
 import io.flowcut.workflows.Markdown;
+import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -25,22 +28,34 @@ import java.util.stream.IntStream;
  * ignored regions, so frames with a crowd are left out.
  */
 final class YoloExport {
+    /** The folder of the frames that are in neither split. data.yaml does not list it. */
+    private static final String GAP = "gap";
+
+    private static final int DECIMALS = 6;
 
     private final LabelledDataset dataset;
     private final Function<Rle, double[]> shape;
     private final DatasetImages images;
+    private final FramePipeline pipeline;
     private final OutputFolder output;
 
     /** The sides that have got a frame. */
     private final Set<String> sides = new HashSet<>();
 
+    private final Set<String> names = new HashSet<>();
     private int leftOut;
+    private int inGap;
 
     private YoloExport(
-            LabelledDataset dataset, Function<Rle, double[]> shape, DatasetImages images, OutputFolder output) {
+            LabelledDataset dataset,
+            Function<Rle, double[]> shape,
+            DatasetImages images,
+            FramePipeline pipeline,
+            OutputFolder output) {
         this.dataset = dataset;
         this.shape = shape;
         this.images = images;
+        this.pipeline = pipeline;
         this.output = output;
     }
 
@@ -50,8 +65,8 @@ final class YoloExport {
 
     /** @param shape gives the numbers of a mask in pixels, x and y in turn */
     private static long write(Export export, Function<Rle, double[]> shape) {
-        return export.toImageFolder(
-                (images, folder) -> new YoloExport(export.dataset(), shape, images, folder).writeAll(export));
+        return export.toImageFolder((images, pipeline, folder) ->
+                new YoloExport(export.dataset(), shape, images, pipeline, folder).writeAll(export));
     }
 
     static long writeBoxes(Export export) {
@@ -81,6 +96,10 @@ final class YoloExport {
             }
             export.note("left out: " + frames);
         }
+        if (inGap > 0) {
+            export.note("images/" + GAP + " has the " + Markdown.count(inGap, "frame")
+                    + " between the splits; data.yaml does not list it");
+        }
         if (sides.size() < 2) {
             String empty = sides.contains(Split.VAL) ? Split.TRAIN : Split.VAL;
             export.note("images/" + empty
@@ -108,36 +127,44 @@ final class YoloExport {
         Set<Long> tracks = new HashSet<>();
         try (DatasetImages.Frames frames = images.open(video)) {
             for (int frame : dataset.labelledFrames(video)) {
-                String side = split.of(video, frame).orElse(null);
-                if (side == null) {
-                    continue;
-                }
                 if (seen.hasCrowd(frame)) {
                     leftOut++;
+                    pipeline.skip();
                     continue;
                 }
-                sides.add(side);
+                Optional<String> side = split.of(video, frame);
+                side.ifPresentOrElse(sides::add, () -> inGap++);
                 String name = SafeNames.require(prefix + Location.stemOfPath(files.get(frame)), video.name());
                 // Videos may take each other's names, such as "a" with its frame "b_1", and "a_b" with "1".
-                if (output.has("labels/train/" + name + ".txt") || output.has("labels/val/" + name + ".txt")) {
+                if (!names.add(name)) {
                     throw badInput(video.name(), "another frame is called " + name + " as well");
                 }
-                StringBuilder lines = new StringBuilder();
-                for (SeenObject object : seen.in(frame)) {
-                    tracks.add(object.track().id());
-                    lines.append(classes.indexOf(object.track().category()));
-                    double[] numbers = shape.apply(object.mask());
-                    for (int i = 0; i < numbers.length; i++) {
-                        double share = numbers[i] / (i % 2 == 0 ? video.width() : video.height());
-                        lines.append(String.format(Locale.ROOT, " %.6f", share));
-                    }
-                    lines.append('\n');
-                }
-                byte[] image = DatasetImages.jpeg(seen.painted(frames.read(frame), frame));
-                output.write("images/" + side + "/" + name + ".jpg", image);
-                output.write("labels/" + side + "/" + name + ".txt", lines.toString());
+                List<SeenObject> objects = seen.in(frame);
+                objects.forEach(object -> tracks.add(object.track().id()));
+                String path = side.orElse(GAP) + "/" + name;
+                Supplier<RgbImage> image = frames.read(frame);
+                pipeline.add(video, () -> {
+                    DatasetImages.write(output, "images/" + path + ".jpg", seen.painted(image.get(), frame));
+                    output.write("labels/" + path + ".txt", lines(video, objects, classes));
+                });
             }
         }
         return tracks.size();
+    }
+
+    private String lines(LabelledVideo video, List<SeenObject> objects, List<Integer> classes) {
+        StringBuilder lines = new StringBuilder();
+        for (SeenObject object : objects) {
+            lines.append(classes.indexOf(object.track().category()));
+            double[] numbers = shape.apply(object.mask());
+            for (int i = 0; i < numbers.length; i++) {
+                // String.format would take longer than finding the polygon.
+                long share =
+                        Math.round(numbers[i] * Math.pow(10, DECIMALS) / (i % 2 == 0 ? video.width() : video.height()));
+                lines.append(' ').append(BigDecimal.valueOf(share, DECIMALS).toPlainString());
+            }
+            lines.append('\n');
+        }
+        return lines.toString();
     }
 }

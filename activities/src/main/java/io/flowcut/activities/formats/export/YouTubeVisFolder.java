@@ -26,7 +26,7 @@ final class YouTubeVisFolder {
 
     static long write(Export export) {
         LabelledDataset all = export.dataset();
-        return export.toImageFolder((images, folder) -> {
+        return export.toImageFolder((images, pipeline, folder) -> {
             ExportSplit split = all.isAssembled()
                     ? ExportSplit.given(export)
                     : ExportSplit.chosen(export, images, all::framesWithObjects);
@@ -34,7 +34,8 @@ final class YouTubeVisFolder {
                     (video, frame) -> split.of(video, frame).map(side -> side.equals(Split.VAL) ? "valid" : side);
             Function<String, LabelledDataset> parts = side -> DatasetPart.ofFrames(
                     all, (video, frame) -> sideOf.apply(video, frame).equals(Optional.of(side)));
-            images.write(folder, sideOf.andThen(side -> side.map(name -> name + "/JPEGImages/")));
+            long objects =
+                    images.write(pipeline, folder, sideOf.andThen(side -> side.map(name -> name + "/JPEGImages/")));
             export.noteDoubtfulMasks();
             Set<Integer> trained = trainedClasses(parts.apply(Split.TRAIN));
             List<VisFile.Category> classes = all.categories().stream()
@@ -58,9 +59,7 @@ final class YouTubeVisFolder {
                         (whole, json) -> writeClips(
                                 part, side.equals("train") ? classes.subList(0, trained.size()) : classes, json));
             }
-            return all.videos().stream()
-                    .mapToLong(video -> new SeenObjects(all, video).count())
-                    .sum();
+            return objects;
         });
     }
 

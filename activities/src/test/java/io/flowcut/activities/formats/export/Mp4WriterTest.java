@@ -20,7 +20,7 @@ class Mp4WriterTest {
     void theCopyOfAnAnamorphicVideoKeepsTheShapeOfItsPixels(@TempDir Path folder) {
         Path file = folder.resolve("wide.mp4");
         try (Mp4Writer writer = new Mp4Writer(file, 96, 64, 25, 4 / 3.0)) {
-            writer.add(Pictures.moving(96, 64, 0, 3, 1).buffered());
+            writer.add(writer.planes(Pictures.moving(96, 64, 0, 3, 1)));
         }
         MemoryStore store = new MemoryStore();
         VideoInfo info = new VideoProber(new LocalStorage(store))
