@@ -101,7 +101,7 @@ final class AnnotatedSelector {
         ReadOptions options =
                 ReadOptions.parse("assembly.format", request.config().format(), List.of(), "--set assembly.format=");
         return LabelSet.with(storage, place, options, folder -> false, progress, set -> {
-            try (SelectionWriter writer = new SelectionWriter(storage.artifacts());
+            try (SelectionWriter writer = new SelectionWriter(storage.artifacts(), request.config());
                     LabelSpill spill = new LabelSpill(storage.artifacts())) {
                 select(set, spill, writer);
                 ClassNames.check(List.copyOf(Sets.difference(classes, Set.of(ClassNames.NONE))), place.toString());
@@ -109,7 +109,8 @@ final class AnnotatedSelector {
                 long leftOut = summary.leftOut().values().stream().reduce(0L, Long::sum);
                 Dropped dropped =
                         new Dropped(0, 0, 0, 0, empty, 0, 0, 0, new AssemblyResult.LeftOut(0, 0, 0, 0, 0, 0, leftOut));
-                return writer.commit(request.labels(), dropped, warnings(), List.copyOf(classes), summary.line());
+                return writer.commit(
+                        request.labels(), dropped, warnings(), List.copyOf(classes), summary.line(), set.classes());
             }
         });
     }

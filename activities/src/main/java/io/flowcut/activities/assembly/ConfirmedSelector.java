@@ -81,7 +81,7 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
         VideoEvidence.Counts counts = VideoEvidence.Counts.NONE;
         try (WorkFolder own = new WorkFolder(store.spills());
                 WorkFolder other = new WorkFolder(store.spills());
-                SelectionWriter writer = new SelectionWriter(store)) {
+                SelectionWriter writer = new SelectionWriter(store, config)) {
             TrackFile tracks = open(request.labels(), run, own);
             Optional<TrackFile> tracksOfCopy = copy.map(second -> open(config.copy(), second, other));
             for (SourceVideo video : run.videos()) {
@@ -127,7 +127,8 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
                                     "not in " + config.copy() + ", so the scores alone confirm the pseudo-labels"))
                     .toList();
             List<String> classes = List.copyOf(new TreeMap<>(tracks.classes()).values());
-            return writer.commit(request.labels(), Dropped.NONE, warnings, classes, "pseudo-labels: " + counts.text());
+            return writer.commit(
+                    request.labels(), Dropped.NONE, warnings, classes, "pseudo-labels: " + counts.text(), List.of());
         }
     }
 

@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the numbers of the classes when a dataset is assembled again into the same folder. */
+/** Keeps the numbers of the classes when a dataset is assembled again into the same folder, unless the user lists them. */
 final class DatasetClasses {
 
     private static final Logger LOG = LoggerFactory.getLogger(DatasetClasses.class);
@@ -30,8 +30,11 @@ final class DatasetClasses {
 
     /** The same request, in which every selection lists all classes with the numbers that they get. */
     static WriteRequest numbered(FileSystem files, WriteRequest request) {
-        List<String> classes = new ClassNumbers(published(files, request.output()), ClassNumbers.Change.REPLACEMENT)
-                .of(request.classes(), request.classes());
+        ClassChoice choice = new ClassChoice(request.config());
+        List<String> classes = choice.isGiven()
+                ? choice.numbered(request.classes())
+                : new ClassNumbers(published(files, request.output()), ClassNumbers.Change.REPLACEMENT)
+                        .of(request.classes(), request.classes());
         List<SegmentSelection> selections = request.selections().stream()
                 .map(one -> one.withClasses(classes))
                 .toList();

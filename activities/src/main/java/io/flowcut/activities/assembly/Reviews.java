@@ -10,6 +10,7 @@ import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Estimate;
+import io.flowcut.activities.output.SearchedClasses;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.video.FrameRange;
@@ -20,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What people said in the reviews of a dataset's labels, and which frames were labelled. Both are read from run.json. */
+/** What people said in the reviews of a dataset's labels, and which frames and classes were labelled. All of this is read from run.json. */
 final class Reviews {
     /** Masks of each deleted track that a dataset has. */
     private static final int NEGATIVES = 4;
@@ -39,6 +40,9 @@ final class Reviews {
     /** By the SHA-256 of a video. */
     private final Map<String, String> fingerprints = new HashMap<>();
 
+    /** By the URI of their labels. */
+    private final Map<String, List<SearchedClasses>> searched = new HashMap<>();
+
     private boolean corrected;
 
     Reviews(FileSystem files, List<SegmentSelection> selections) {
@@ -48,6 +52,7 @@ final class Reviews {
             if (files.isFolder(folder)) {
                 StoredSummary.find(files, folder).ifPresent(run -> {
                     CheckedTracks.forEach(files, folder, run.videos(), this::add);
+                    searched.put(selection.labels(), run.searchedClasses());
                     run.videos()
                             .forEach(video -> labelled.merge(
                                     video.digest(), video.coverage().span(), FrameRanges::around));
@@ -107,6 +112,10 @@ final class Reviews {
     /** Recognises the frames of a video in a file that was remuxed or has grown; empty where none was recorded. */
     String fingerprint(DatasetVideos.IndexedVideo video) {
         return fingerprints.getOrDefault(video.digest(), "");
+    }
+
+    List<SearchedClasses> searchedClasses(SegmentSelection selection) {
+        return searched.getOrDefault(selection.labels(), List.of());
     }
 
     /** Whether people corrected or accepted any of the labels. */

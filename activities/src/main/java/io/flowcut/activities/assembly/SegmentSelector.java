@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 record SegmentSelector(ArtifactStore store, LabelFiles files) {
 
     /** To be raised when the selection changes for the same segments. */
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
 
     /**
      * A segment that passed the filters.
@@ -55,7 +55,7 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                                 + (video.origin() == null ? "" : " " + run.labelledBy(video)))
                         .collect(Collectors.joining("\n")))
                 .input("gap " + config.maxGap() + ", iou " + config.minIou() + ", score " + config.minScore()
-                        + ", area " + config.minArea() + (config.pairsOnly() ? ", pairs only" : ""))
+                        + ", area " + config.minArea() + (config.pairsOnly() ? ", pairs only" : "") + config.classes())
                 .hex();
         return StoredJson.find(store, key, SegmentSelection.class).orElseGet(() -> {
             try (WorkFolder copies = new WorkFolder(store.spills())) {
@@ -79,7 +79,7 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
         Dropped dropped = Dropped.NONE;
         try (SegmentSource file = SegmentSource.open(
                         files, request.labels(), run.digests().segments());
-                SelectionWriter writer = new SelectionWriter(store)) {
+                SelectionWriter writer = new SelectionWriter(store, request.config())) {
             Optional<SegmentFile.Entry> next = file.next();
             while (next.isPresent() || !waiting.isEmpty()) {
                 // The videos without any pair come last.
@@ -112,7 +112,7 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                 warnings.add(request.labels() + ": annotations.json is missing or was changed, so the objects that"
                         + " segments.json lacks are left out; label again");
             }
-            return writer.commit(request.labels(), dropped, warnings, file.classes(), "");
+            return writer.commit(request.labels(), dropped, warnings, file.classes(), "", List.of());
         }
     }
 

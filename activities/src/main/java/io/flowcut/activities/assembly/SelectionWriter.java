@@ -10,6 +10,7 @@ import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
+import io.flowcut.workflows.config.AssemblyConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ final class SelectionWriter implements AutoCloseable {
     private final ArtifactStore store;
 
     private final ArtifactSink sink;
+    private final ClassChoice classChoice;
     private final List<IndexedVideo> index = new ArrayList<>();
     private long written;
     private long offset;
@@ -28,12 +30,18 @@ final class SelectionWriter implements AutoCloseable {
     private boolean objects;
     private @Nullable Long evidence;
 
-    SelectionWriter(ArtifactStore store) {
+    SelectionWriter(ArtifactStore store, AssemblyConfig config) {
+        classChoice = new ClassChoice(config);
         this.store = store;
         sink = store.create(TYPE);
     }
 
+    /** Takes the objects of the chosen classes, under their new names. */
     void add(SelectedSegment segment) {
+        classChoice.apply(segment.segment()).ifPresent(chosen -> write(new SelectedSegment(segment.files(), chosen)));
+    }
+
+    private void write(SelectedSegment segment) {
         byte[] line = Json.line(segment);
         sink.write(line);
         written += line.length;
@@ -44,7 +52,7 @@ final class SelectionWriter implements AutoCloseable {
     /** Follows the last segment of its video. */
     void add(VideoEvidence sorted) {
         if (segments > 0) {
-            byte[] line = Json.line(sorted);
+            byte[] line = Json.line(classChoice.apply(sorted));
             sink.write(line);
             evidence = written;
             written += line.length;
@@ -87,10 +95,17 @@ final class SelectionWriter implements AutoCloseable {
         return index.stream().anyMatch(video -> video.background() == null);
     }
 
-    SegmentSelection commit(String labels, Dropped dropped, List<String> warnings, List<String> classes, String read) {
+    SegmentSelection commit(
+            String labels,
+            Dropped dropped,
+            List<String> warnings,
+            List<String> classes,
+            String read,
+            List<String> listedClasses) {
         try (ArtifactSink videos = store.create(TYPE)) {
             index.forEach(video -> videos.write(Json.line(video)));
-            return new SegmentSelection(labels, sink.commit(), videos.commit(), dropped, warnings, classes, read);
+            return new SegmentSelection(
+                    labels, sink.commit(), videos.commit(), dropped, warnings, classes, read, listedClasses);
         }
     }
 

@@ -82,6 +82,7 @@ record TrainingDataset(Storage storage) {
                 index.values().stream().flatMap(List::stream).toList(),
                 progress);
         Reviews reviews = new Reviews(storage.files(), request.selections());
+        warnings.addAll(UnsearchedVideos.removeFrom(index, request, reviews, expired::contains));
         VideoSegments segments = new VideoSegments(copies, request.config());
         VideoSamples samples = new VideoSamples(storage, reviews, segments, progress);
         Split split = new Split(

@@ -265,13 +265,19 @@ public final class OutputSnapshot {
         Map<String, VideoResult> stored = new HashMap<>();
         forEachStored(video -> stored.put(video.videoId(), video));
         String namedBy = all.classes() == null ? "" : all.classes().namedBy();
+        Map<String, List<String>> searched = new HashMap<>();
+        all.searchedClasses().forEach(group -> group.videos().forEach(id -> searched.put(id, group.classes())));
         try (LabelReadBack labels = LabelReadBack.open(packed())) {
             RestoredVideos restorer = new RestoredVideos(store, labels, namedBy);
             for (SourceVideo video : recorded.values()) {
                 if (wanted.test(video.videoId())) {
                     Optional<VideoResult> known = Optional.ofNullable(stored.get(video.videoId()));
                     action.accept(known.filter(restorer::isStored).orElseGet(() -> {
-                        VideoResult restored = restorer.restore(video, known, origin(video.videoId()));
+                        VideoResult restored = restorer.restore(
+                                video,
+                                known,
+                                origin(video.videoId()),
+                                searched.getOrDefault(video.videoId(), List.of()));
                         restoredMasks.add(masksOf(restored));
                         return restored;
                     }));

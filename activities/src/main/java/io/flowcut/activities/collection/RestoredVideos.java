@@ -52,8 +52,9 @@ record RestoredVideos(ArtifactStore store, LabelReadBack labels, String namedBy)
     /**
      * @param known its outcome, if the store still has that
      * @param told what run.json says of it
+     * @param searched the classes that it was searched for
      */
-    VideoResult restore(SourceVideo video, Optional<VideoResult> known, VideoOrigin told) {
+    VideoResult restore(SourceVideo video, Optional<VideoResult> known, VideoOrigin told, List<String> searched) {
         LabelReadBack.Labels read = labels.of(video);
         Optional<VideoInfo> probed = known.map(VideoResult::info).filter(this::isStored);
         ArtifactRef none = JsonLines.store(store, List.of());
@@ -69,18 +70,19 @@ record RestoredVideos(ArtifactStore store, LabelReadBack labels, String namedBy)
                 read.segments().size(),
                 known.map(VideoResult::stats).orElse(List.of()),
                 video.shots(),
-                naming(none),
+                naming(none, searched),
                 known.flatMap(VideoResult::plan),
                 Optional.of(origin.with(
                         new VideoOrigin.Kept(kept.startedAt(), kept.ignored(), kept.restored() || probed.isEmpty()))));
     }
 
-    private Optional<Naming> naming(ArtifactRef none) {
+    private Optional<Naming> naming(ArtifactRef none, List<String> searched) {
         if (namedBy.isEmpty()) {
             return Optional.empty();
         }
         ClassDefinitions classes = new ClassDefinitions(ClassDefinitions.Definition.all(labels.classes()), List.of());
-        return Optional.of(new Naming(namedBy, classes.store(store), none, StoredJson.write(store, List.of()), 0));
+        return Optional.of(new Naming(
+                namedBy, classes.store(store), none, StoredJson.write(store, List.of()), 0, Optional.of(searched)));
     }
 
     private VideoInfo info(

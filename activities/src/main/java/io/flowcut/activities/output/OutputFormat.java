@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the run.json and the manifest of an output. Callers always get the current format: {@link OutputUpgrade} converts an older one, and a newer one is
@@ -107,31 +108,33 @@ public final class OutputFormat {
                 throw new JsonParseException(parser, "not a JSON object");
             }
             ObjectNode summary = MAPPER.createObjectNode();
+            OutputUpgrade upgrade = new OutputUpgrade();
             for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
                 if (parser.nextToken() == JsonToken.START_ARRAY && field.equals("videos")) {
-                    summary.set(field, readVideos(parser, isOld(summary), videoType, maxVideos));
+                    summary.set(field, readVideos(parser, isOld(summary) ? upgrade : null, videoType, maxVideos));
                 } else {
                     summary.set(field, parser.readValueAsTree());
                     refuseNewer(source, summary.path(VERSION).asInt());
                 }
             }
             if (isOld(summary)) {
-                OutputUpgrade.summary(summary);
+                upgrade.summary(summary);
             }
             return MAPPER.treeToValue(summary, type);
         }
     }
 
-    private static ArrayNode readVideos(JsonParser parser, boolean old, Class<?> type, int maxVideos)
-            throws IOException {
+    /** @param upgrade null for the current format */
+    private static ArrayNode readVideos(
+            JsonParser parser, @Nullable OutputUpgrade upgrade, Class<?> type, int maxVideos) throws IOException {
         ArrayNode videos = MAPPER.createArrayNode();
         while (parser.nextToken() == JsonToken.START_OBJECT) {
             if (videos.size() == maxVideos) {
                 parser.skipChildren();
                 continue;
             }
-            Object video = old
-                    ? MAPPER.treeToValue(OutputUpgrade.video(parser.readValueAsTree()), type)
+            Object video = upgrade != null
+                    ? MAPPER.treeToValue(upgrade.video(parser.readValueAsTree()), type)
                     : parser.readValueAs(type);
             videos.add(video instanceof JsonNode tree ? tree : videos.pojoNode(video));
         }

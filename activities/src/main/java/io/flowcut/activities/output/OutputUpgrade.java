@@ -3,9 +3,13 @@ package io.flowcut.activities.output;
 import static io.flowcut.activities.output.OutputFormat.MAPPER;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
@@ -14,20 +18,25 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.Footage;
+import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.Warning;
 import io.flowcut.workflows.video.WarningTexts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -44,17 +53,69 @@ final class OutputUpgrade {
     private static final Pattern WARNING_ABOUT_SEVERAL =
             Pattern.compile("(removed the|replaced the|kept the earlier) labels of [^:]*: (.*)");
 
-    private OutputUpgrade() {}
+    /** The settings that decide which classes a video is searched for. */
+    private static final Set<String> CLASS_SETTINGS =
+            Set.of("classes.names", "classes.examples", "detector.model", "detector.sha256", "prediction.model");
 
-    /** Converts the fields of run.json other than its videos. */
-    static void summary(ObjectNode summary) {
+    /** The ids of the videos that have been converted, by the method and the settings of their origins. The key is empty where they have none. */
+    private final ListMultimap<List<JsonNode>, String> idsByOrigin = LinkedListMultimap.create();
+
+    /** Converts the fields of run.json other than its videos, which come first. */
+    void summary(ObjectNode summary) {
         // Since format 6.
         fill(summary, "doubts", Map.of("videos", 0, "causes", Map.of(), "mostDoubtful", List.of()));
         classifyWarnings(summary);
+        fill(summary, "searchedClasses", searchedClasses(summary));
+    }
+
+    /**
+     * Before format 11, only the settings told the classes of a video. Where these name a model or a file and not the classes themselves, the classes of the
+     * whole output stand in. That is uncertain if another such model or file has labelled other videos.
+     */
+    private List<SearchedClasses> searchedClasses(ObjectNode summary) {
+        List<String> all = summary.at("/classes/tracks")
+                .propertyStream()
+                .map(Map.Entry::getKey)
+                .toList();
+        if (all.isEmpty()) {
+            return List.of();
+        }
+        ListMultimap<Map<String, Object>, String> idsBySettings = LinkedListMultimap.create();
+        idsByOrigin.asMap().forEach((origin, ids) -> {
+            Map<String, Object> settings = origin.isEmpty()
+                    ? VideoOrigin.changed(new StoredSummary.Config(summary.path("config")).values())
+                    : MAPPER.convertValue(origin.get(1), new TypeReference<Map<String, Object>>() {});
+            String labelledBy = (origin.isEmpty() ? summary.path("labelledBy") : origin.get(0)).asText();
+            if (SearchedClasses.applyTo(labelledBy, settings)) {
+                idsBySettings.putAll(Maps.filterKeys(settings, CLASS_SETTINGS::contains), ids);
+            }
+        });
+        idsBySettings.removeAll(Map.of());
+        boolean several = idsBySettings.keySet().stream()
+                        .filter(one -> listedClasses(one).isEmpty())
+                        .count()
+                > 1;
+        List<SearchedClasses> groups = new ArrayList<>();
+        idsBySettings.asMap().forEach((settings, ids) -> {
+            List<String> listed = listedClasses(settings);
+            groups.add(new SearchedClasses(
+                    listed.isEmpty() ? all : listed, List.copyOf(ids), listed.isEmpty() && several));
+        });
+        groups.removeIf(group -> group.classes().isEmpty());
+        return groups;
+    }
+
+    private static List<String> listedClasses(Map<String, Object> settings) {
+        String names = settings.getOrDefault("classes.names", "").toString();
+        return ClassesConfig.isFile(names) ? List.of() : ClassNames.split(names);
     }
 
     /** Converts one video of run.json. */
-    static ObjectNode video(ObjectNode video) throws JsonProcessingException {
+    ObjectNode video(ObjectNode video) throws JsonProcessingException {
+        JsonNode origin = video.path("origin");
+        idsByOrigin.put(
+                origin.isObject() ? List.of(origin.path("labelledBy"), origin.path("settings")) : List.of(),
+                video.path("videoId").asText());
         int width = video.path("width").asInt();
         int height = video.path("height").asInt();
         // Formats 1 and 2 labelled every video whole.

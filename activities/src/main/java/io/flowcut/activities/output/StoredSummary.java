@@ -53,6 +53,7 @@ public record StoredSummary(
         double seconds,
         @Nullable AppendedVideos appended,
         @Nullable ClassCounts classes,
+        List<SearchedClasses> searchedClasses,
         String promptsPath,
         int duplicateRows,
         List<LeftOutFiles> leftOut,
@@ -69,6 +70,7 @@ public record StoredSummary(
         // JSON omits most of these fields when they are empty.
         name = name == null ? "" : name;
         startedAt = startedAt == null ? "" : startedAt;
+        searchedClasses = searchedClasses == null ? List.of() : searchedClasses;
         promptsPath = promptsPath == null ? "" : promptsPath;
         leftOut = leftOut == null ? List.of() : leftOut;
         warnings = warnings == null ? List.of() : warnings;
@@ -297,6 +299,7 @@ public record StoredSummary(
                 run.seconds,
                 run.appended,
                 run.classes,
+                run.searchedClasses,
                 run.promptsPath,
                 run.duplicateRows,
                 run.leftOut,

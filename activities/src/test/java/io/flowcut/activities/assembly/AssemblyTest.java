@@ -38,10 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AssemblyTest {
-    private static final AssemblyConfig CONFIG =
-            new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0.25, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false);
+    private static final AssemblyConfig CONFIG = new AssemblyConfig(
+            4, 0.5, 0.35, 0.0005, 0, 0.25, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false, "");
     private static final AssemblyConfig NO_VAL =
-            new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false);
+            new AssemblyConfig(4, 0.5, 0.35, 0.0005, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false, "");
     private static final StepProgress PROGRESS = new FakeProgress(1);
 
     @TempDir
@@ -89,7 +89,8 @@ class AssemblyTest {
                 .write();
         SegmentSelection selection = select(
                 labels,
-                new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false));
+                new AssemblyConfig(
+                        4, 0.5, 0.35, 0.01, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false, ""));
         // The 5x5 square has an IoU of 25/64; the last segment stands right on every bound but that of the IoU.
         assertThat(selection.dropped()).isEqualTo(new Dropped(1, 1, 1, 1, 3, 1, 0));
         assertThat(selection.warnings()).isEmpty();
@@ -114,7 +115,8 @@ class AssemblyTest {
                 .write();
         AssemblyResult result = assemble(
                 "out",
-                new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false),
+                new AssemblyConfig(
+                        4, 0.5, 0.35, 0.01, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false, ""),
                 labels);
         assertThat(segments("out")).containsExactly("[3,3] 2");
         assertThat(json("out", "train.json").at("/videos/0/file_names/1").asText())
@@ -189,7 +191,8 @@ class AssemblyTest {
                 .write();
         AssemblyResult result = assemble(
                 "out",
-                new AssemblyConfig(4, 0.5, 0.35, 0.01, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false),
+                new AssemblyConfig(
+                        4, 0.5, 0.35, 0.01, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false, ""),
                 labels);
         assertThat(segments("out")).containsExactly("[2,4] 1");
         assertThat(result.dropped().objects()).isEqualTo(new LeftOut(1, 1, 3, 2, 0, 0));
@@ -284,7 +287,18 @@ class AssemblyTest {
         assertThat(select(
                                 labels,
                                 new AssemblyConfig(
-                                        4, 0.49, 0, 0, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false))
+                                        4,
+                                        0.49,
+                                        0,
+                                        0,
+                                        0,
+                                        0,
+                                        0,
+                                        "",
+                                        /* confirm= */ false,
+                                        "",
+                                        /* pairsOnly= */ false,
+                                        ""))
                         .dropped()
                         .iou())
                 .isZero();
@@ -322,7 +336,7 @@ class AssemblyTest {
         assertThat(Files.readAllBytes(folder.resolve("out/train.json")))
                 .isEqualTo(Files.readAllBytes(folder.resolve("again/train.json")));
         AssemblyConfig otherSeed = new AssemblyConfig(
-                4, 0.5, 0.35, 0.0005, 0, 0.25, 7, "", /* confirm= */ false, "", /* pairsOnly= */ false);
+                4, 0.5, 0.35, 0.0005, 0, 0.25, 7, "", /* confirm= */ false, "", /* pairsOnly= */ false, "");
         assertThat(assemble("other", otherSeed, a, b).digest()).isNotEqualTo(result.digest());
         JsonNode described = json("out", "dataset.json");
         assertThat(described.get("digest").asText()).isEqualTo(result.digest());
@@ -391,7 +405,7 @@ class AssemblyTest {
             output.segment("v", i, i + 1, 0.9, square(i), square(i + 1));
         }
         AssemblyConfig limited =
-                new AssemblyConfig(4, 0.5, 0, 0, 3, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false);
+                new AssemblyConfig(4, 0.5, 0, 0, 3, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false, "");
         String labels = output.write();
         assertThat(starts("out", limited, labels)).containsExactly(3, 7, 11);
         Dropped dropped = assemble("again", limited, labels).dropped();
@@ -408,7 +422,7 @@ class AssemblyTest {
         }
         other.segment("v", 4, 5, 0.9, square(0), square(0));
         AssemblyConfig limited =
-                new AssemblyConfig(4, 0.5, 0, 0, 3, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false);
+                new AssemblyConfig(4, 0.5, 0, 0, 3, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false, "");
         String labels = output.write();
         assertThat(starts("out", limited, labels)).containsExactly(4, 5, 11);
         AssemblyResult both = assemble("both", limited, labels, other.write());
@@ -439,7 +453,7 @@ class AssemblyTest {
         assertThatThrownBy(() -> assemble(
                         "out",
                         new AssemblyConfig(
-                                4, 0.5, 0.9, 0.0005, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false),
+                                4, 0.5, 0.9, 0.0005, 0, 0, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false, ""),
                         a))
                 .isInstanceOf(FlowCutException.class)
                 .hasMessageContaining("no segment passed the filters");
@@ -513,7 +527,7 @@ class AssemblyTest {
         AssemblyResult result = assemble(
                 "out",
                 new AssemblyConfig(
-                        4, 0.5, 0.35, 0.0005, 0, 0.5, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false),
+                        4, 0.5, 0.35, 0.0005, 0, 0.5, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false, ""),
                 left,
                 right);
 

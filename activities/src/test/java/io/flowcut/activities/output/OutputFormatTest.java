@@ -45,6 +45,26 @@ class OutputFormatTest {
         return StoredSummary.find(DiskFiles.FAST, labels()).orElseThrow();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            detector.rate   | 1        | 2         | ''
+            classes.names   | red      | red,blue  | was searched for red but not for blue
+            classes.names   | blue,red | red,blue  | ''
+            detector.sha256 | one      | another   | perhaps not searched for all of red, blue
+            """)
+    void theSettingsOfFormat10TellWhichClassesItsVideosWereSearchedFor(
+            String key, String first, String second, String gap) throws IOException {
+        List<SearchedClasses> groups = summary("88d90d8d", json -> {
+                    json.withObject("/videos/0/origin/settings").put(key, first);
+                    json.withObject("/videos/1/origin/settings").put(key, second);
+                })
+                .searchedClasses();
+        assertThat(groups).flatExtracting(SearchedClasses::videos).hasSize(2);
+        String found = groups.get(0).gap(groups).orElse("");
+        assertThat(found).contains(gap);
+        assertThat(found.isEmpty()).isEqualTo(gap.isEmpty());
+    }
+
     @Test
     void aVideoOfFormat1IsLabelledWhole() throws IOException {
         assertThat(summary("d3953f2", json -> {}).videos().get(0).coverage()).isEqualTo(Coverage.all(16));

@@ -8,6 +8,7 @@ import io.flowcut.worker.jobs.client.AssemblyJob;
 import io.flowcut.worker.jobs.client.Job;
 import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.workflows.assembly.AssemblyResult;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,7 +30,7 @@ final class DatasetCommand extends BaseCommand {
                         + " several outputs hold counts once. Each video goes either to training or to validation, and a single one is split by time.",
                 "",
                 "Corrected tracks and the masks of annotated datasets are not filtered, and count more in training."
-                        + " Classes of the same name are merged.",
+                        + " Classes of the same name are merged. All videos must have been searched for the same classes, unless --classes chooses or joins them.",
                 "",
                 "Writes train.json, val.json (YouTube-VIS), videos.jsonl, statistics.json, dataset.json and README.md,"
                         + " the dataset's card. The same labels and settings give the same digest."
@@ -66,6 +67,14 @@ final class DatasetCommand extends BaseCommand {
                         "Teach only the pseudo-labels that evidence confirms, as self-train does. Refuted ones become negatives, and doubtful ones are ignored.")
         private boolean confirm;
 
+        @Option(
+                names = "--classes",
+                paramLabel = "NAMES|FILE",
+                description =
+                        "The classes of the dataset: a list, or a file as for flowcut label, in which \"person: [person, pedestrian]\" joins two classes."
+                                + " Other classes are left out, and so are the videos that were not searched for all of these.")
+        private String classes;
+
         @Mixin
         private ReplaceOption replace;
 
@@ -81,7 +90,11 @@ final class DatasetCommand extends BaseCommand {
         @Override
         void execute() throws InterruptedException {
 
-            FlowCutConfig settings = config.load(environment(), confirm ? List.of("assembly.confirm=true") : List.of());
+            List<String> options = new ArrayList<>(confirm ? List.of("assembly.confirm=true") : List.of());
+            if (classes != null) {
+                options.add("assembly.classes=" + classes);
+            }
+            FlowCutConfig settings = config.load(environment(), options);
             for (String source : labels) {
                 if (StoredSummary.mayBeIn(source)) {
                     PendingCorrections.finish(() -> settings, source, this::note);

@@ -6,9 +6,11 @@ import io.flowcut.activities.corrections.ReleasedScores;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.ExportFormat;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.LabelFiles;
+import io.flowcut.activities.output.SearchedClasses;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.Markdown;
@@ -60,6 +62,25 @@ public record ExportSource(DatasetPart dataset, Optional<StoredSummary> run, Opt
             throw FlowCutException.badInput(target, "nothing to write: there are only " + frames);
         }
         note.accept("left out: " + frames);
+    }
+
+    /**
+     * Checks that all videos were searched for the same classes. Formats that are not laid out for a trainer only get a note.
+     *
+     * @throws FlowCutException of type BadInput when a trainer would learn the objects of a class as background
+     */
+    public void checkSearchedClasses(ExportFormat format, Location source, Location target, Consumer<String> note) {
+        Set<String> exported =
+                dataset.videos().stream().map(LabelledVideo::name).collect(Collectors.toSet());
+        List<SearchedClasses> groups = run.map(StoredSummary::searchedClasses).orElse(List.of()).stream()
+                .map(group -> group.among(exported::contains))
+                .toList();
+        groups.stream().flatMap(group -> group.gap(groups).stream()).findFirst().ifPresent(gap -> {
+            if (format.isTrainingFolder(target) || format == ExportFormat.coco) {
+                throw SearchedClasses.refusal(source, gap);
+            }
+            note.accept(gap + ", so such objects have no labels there");
+        });
     }
 
     /** The folder that some labels lie in. */

@@ -63,6 +63,7 @@ public final class SummaryReader {
                 result.counts(),
                 /* appended= */ null,
                 labels.result().classes().orElse(null),
+                /* searchedClasses= */ null,
                 /* prompts= */ null,
                 job.promptsPath(),
                 /* estimate= */ null,

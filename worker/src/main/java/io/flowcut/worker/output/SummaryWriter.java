@@ -176,6 +176,7 @@ final class SummaryWriter {
                 counts,
                 changes.appended(),
                 result.classes().orElse(null),
+                details.searchedClasses(),
                 prompted ? prompts() : null,
                 facts.promptsPath(),
                 run.flatMap(this::estimate).orElse(null),

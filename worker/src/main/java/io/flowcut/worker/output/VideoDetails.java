@@ -5,20 +5,25 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Deflated;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.doubts.Doubts;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.SearchedClasses;
 import io.flowcut.activities.video.input.LeftOutFiles;
 import io.flowcut.worker.report.DoubtRanking;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.Warning;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +41,10 @@ final class VideoDetails {
 
     private final Set<LeftOutFiles> leftOut = new LinkedHashSet<>();
     private final Sha256 contents = new Sha256();
+    /** The names in each stored list of classes, by its digest. */
+    private final Map<String, List<String>> classLists = new HashMap<>();
+
+    private final Map<List<String>, List<String>> idsByClasses = new LinkedHashMap<>();
     private DoubtRanking doubts = DoubtRanking.NONE;
     private boolean prompts;
     private long newFrames;
@@ -54,6 +63,7 @@ final class VideoDetails {
         for (VideoResult video : Outcomes.prefetched(store, labelled, VideoDetails::reads)) {
             Coverage seen = recorded(video).orElseGet(() -> Coverage.of(video.info(), store));
             all.add(video, seen.ignored(), completeFrames.apply(video, seen));
+            all.addClasses(video, store);
             described.finished(0);
         }
         return all;
@@ -93,6 +103,28 @@ final class VideoDetails {
         if (!frames.isEmpty()) {
             complete.put(id, frames);
         }
+    }
+
+    private void addClasses(VideoResult video, ArtifactStore store) {
+        Naming naming = video.naming().orElse(null);
+        if (naming != null
+                && video.origin()
+                        .filter(origin -> SearchedClasses.applyTo(origin.labelledBy(), origin.settings()))
+                        .isPresent()) {
+            List<String> names = naming.searched()
+                    .orElseGet(() -> classLists.computeIfAbsent(
+                            naming.classes().sha256(),
+                            key -> ClassDefinitions.read(store, naming.classes())
+                                    .names()));
+            idsByClasses.computeIfAbsent(names, key -> new ArrayList<>()).add(video.videoId());
+        }
+    }
+
+    List<SearchedClasses> searchedClasses() {
+        return idsByClasses.entrySet().stream()
+                .map(group -> new SearchedClasses(group.getKey(), group.getValue(), /* uncertain= */ false))
+                .filter(group -> !group.classes().isEmpty())
+                .toList();
     }
 
     /** The digest over the contents of all videos; to be called once. */

@@ -10,6 +10,7 @@ import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.RecordedOrigin;
+import io.flowcut.activities.output.SearchedClasses;
 import io.flowcut.activities.video.input.LeftOutFiles;
 import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.api.LabelResult.Counts;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param framesPerSecond the frames that this run has labelled over {@code seconds}; frames of reused steps count too
  * @param appended what a job that appends has changed; null for other jobs. {@code counts} are those of the whole output
  * @param classes what named the tracks, and how many each class has; null where they were not named
+ * @param searchedClasses the classes that the videos were searched for
  * @param prompts what was read of each file or folder of given labels
  * @param promptsPath the setting {@code prompts.path} as an absolute path
  * @param estimate from the verdicts on a random sample in a review; null without any
@@ -72,6 +74,7 @@ public record OutputSummary(
         Counts counts,
         @Nullable AppendedVideos appended,
         @Nullable ClassCounts classes,
+        @JsonInclude(Include.NON_EMPTY) @Nullable List<SearchedClasses> searchedClasses,
 
         @JsonInclude(Include.NON_EMPTY) @Nullable List<LabelSummary> prompts,
 

@@ -9,7 +9,11 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.output.packed.MaskRow;
 import io.flowcut.activities.output.packed.PackedManifest;
 import io.flowcut.activities.output.packed.TableReader;
+import io.flowcut.activities.testing.LocalStorage;
+import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.PythonModelFiles;
+import io.flowcut.activities.training.input.AssembledDataset;
+import io.flowcut.activities.training.input.Example;
 import java.awt.Color;
 import java.awt.Graphics2D;
 import java.awt.image.BufferedImage;
@@ -17,6 +21,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,33 +60,45 @@ class DetectorLabelsTest {
     void film() throws IOException {
         out = folder.resolve("out");
         Files.writeString(folder.resolve("model.py"), MODEL);
-        Path clip = Files.createDirectory(folder.resolve("clip"));
+        film("clip", 4);
+    }
+
+    private void film(String name, int speed) throws IOException {
+        Path clip = Files.createDirectory(folder.resolve(name));
         for (int frame = 0; frame < FRAMES; frame++) {
             BufferedImage image = new BufferedImage(128, 96, BufferedImage.TYPE_INT_RGB);
             Graphics2D canvas = image.createGraphics();
             canvas.setColor(Color.GRAY);
             canvas.fillRect(0, 0, 128, 96);
             canvas.setColor(Color.BLUE);
-            canvas.fillRect(10 + 4 * frame, 20, 20, 50);
+            canvas.fillRect(10 + speed * frame, 20, 20, 50);
             ImageIO.write(image, "png", clip.resolve(frame + ".png").toFile());
         }
     }
 
+    private static Outputs.Run run(Object... words) {
+        return Outputs.run(Stream.of(words).map(Object::toString).toList());
+    }
+
     private void succeed(Object... words) {
-        Outputs.Run run = Outputs.run(Stream.of(words).map(Object::toString).toList());
+        Outputs.Run run = run(words);
         assertThat(run.exitCode()).as(run.err()).isZero();
     }
 
     private void label(String layout) {
-        succeed(
+        label("clip", "--layout=" + layout);
+    }
+
+    private void label(String clip, String... options) {
+        Stream<Object> usual = Stream.of(
                 "label",
-                folder.resolve("clip"),
+                folder.resolve(clip),
                 "--out=" + out,
-                "--layout=" + layout,
                 "--detector=" + folder.resolve("model.py"),
                 "--set=detector.minScore=0.2",
                 "--set=footage.cropBars=false",
                 "--set=models.python=" + PythonModelFiles.python());
+        succeed(Stream.concat(usual, Stream.of(options)).toArray());
     }
 
     private JsonNode json(String file) throws IOException {
@@ -101,6 +120,25 @@ class DetectorLabelsTest {
 
         succeed("dataset", "assemble", out, "--out=" + folder.resolve("dataset"), "--set=assembly.valShare=0");
         assertThat(json("dataset/train.json").findValuesAsText("category_id")).contains("1", "2");
+        assertThat(areas("dataset/train.json")).contains(1000, 200).isEqualTo(areas("out/annotations.json"));
+        try (AssembledDataset dataset = AssembledDataset.open(
+                folder.resolve("dataset").toUri().toString(), new LocalStorage(new MemoryStore()))) {
+            Example example = dataset.train().get(0);
+            assertThat(example.objects())
+                    .extracting(object -> object.masks().get(0).area())
+                    .containsOnly(1000L, 200L);
+            assertThat(example.flattened().objects())
+                    .extracting(object -> object.masks().get(0).area())
+                    .containsOnly(800L, 200L);
+        }
+        succeed("export", out, "--format=davis", "--out=" + folder.resolve("davis"));
+        for (Path png : List.of(out.resolve("masks/clip/5.png"), folder.resolve("davis/clip/5.png"))) {
+            int[] ids = ImageIO.read(png.toFile()).getRaster().getPixels(0, 0, 128, 96, (int[]) null);
+            assertThat(IntStream.of(1, 2)
+                            .mapToLong(id ->
+                                    IntStream.of(ids).filter(one -> one == id).count()))
+                    .containsOnly(800L, 200L);
+        }
 
         succeed("export", out, "--format=cvat", "--out=" + folder.resolve("clip.zip"));
         succeed("import", folder.resolve("clip.zip"), "--into=" + out, "--approve");
@@ -108,6 +146,52 @@ class DetectorLabelsTest {
                 .allMatch(track -> track.get("checked").asBoolean())
                 .extracting(track -> track.at("/areas/5").asInt())
                 .containsExactly(1000, 200);
+    }
+
+    @Test
+    void videosThatWereNotSearchedForAClassAreNeverTaughtAsItsBackground() throws IOException {
+        film("later", 5);
+        label("clip", "--classes=" + Files.writeString(folder.resolve("first.yaml"), "pedestrian: [person]"));
+        label("later", "--append");
+        assertThat(json("out/run.json").get("searchedClasses"))
+                .hasToString(
+                        "[{\"classes\":[\"pedestrian\"],\"videos\":[\"clip\"]},{\"classes\":[\"person\",\"helmet\"],\"videos\":[\"later\"]}]");
+        String gap = "clip was searched for pedestrian but not for person, helmet";
+        assertThat(assemble().err()).contains(gap, "--classes");
+        assertThat(folder.resolve("dataset/train.json")).doesNotExist();
+
+        String joined = "person: [person, pedestrian]\n";
+        Path file = Files.writeString(folder.resolve("classes.yaml"), joined);
+        assertThat(assemble("--classes=" + file).exitCode()).isZero();
+        assertThat(json("dataset/statistics.json").at("/train/videos").asInt()).isEqualTo(2);
+        assertThat(json("dataset/train.json").get("categories").findValuesAsText("name"))
+                .containsExactly("person");
+        assertThat(areas("dataset/train.json")).contains(1000).doesNotContain(200);
+
+        Files.writeString(file, joined + "hat: [helmet]");
+        assertThat(assemble("--classes=" + file).out())
+                .contains("1 video left out", "clip was searched for person but not for hat");
+        assertThat(Files.readString(folder.resolve("dataset/videos.jsonl")))
+                .hasLineCount(1)
+                .contains("later");
+        assertThat(json("dataset/statistics.json").at("/train/classes/hat").asInt())
+                .isPositive();
+
+        assertThat(assemble("--classes=helmt").err()).contains("helmt", "helmet");
+        assertThat(assemble("--classes=pedestrian,helmet").err()).contains("no video was searched for all");
+    }
+
+    private Set<Integer> areas(String file) throws IOException {
+        return json(file).findValues("areas").stream()
+                .flatMap(JsonNode::valueStream)
+                .map(JsonNode::asInt)
+                .collect(Collectors.toSet());
+    }
+
+    private Outputs.Run assemble(String... options) {
+        Stream<Object> usual = Stream.of(
+                "dataset", "assemble", out, "--out=" + folder.resolve("dataset"), "--set=assembly.valShare=0");
+        return run(Stream.concat(usual, Stream.of(options)).toArray());
     }
 
     @Test

@@ -50,6 +50,7 @@ public class RunTrackingTest {
             null,
             null,
             null,
+            null,
             new OutputSummary.Digests(DIGEST, DIGEST, DIGEST, DIGEST),
             List.of(new OutputSummary.Model("flow", "raft-large", DIGEST, "PyTorch", "fp32", false)),
             List.of(new OutputSummary.Step("flow", 40, 0, 3.5)),

@@ -163,6 +163,7 @@ class HtmlReportTest {
                 null,
                 null,
                 null,
+                null,
                 new OutputSummary.Digests(digest, digest, digest, digest),
                 List.of(),
                 List.of(new OutputSummary.Step("flow", 40, 0, 3.5), new OutputSummary.Step("crf", 30, 10, 7.5)),

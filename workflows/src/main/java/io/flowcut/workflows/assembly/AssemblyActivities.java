@@ -25,6 +25,7 @@ public interface AssemblyActivities {
      * @param warnings what the user should know, at most a few lines
      * @param classes those of the label output, in the order of their numbers
      * @param read what was read of an annotated dataset, on one line; empty for a label output
+     * @param listedClasses those that an annotated dataset lists, which all of its images were searched for; empty for a label output
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record SegmentSelection(
@@ -34,16 +35,18 @@ public interface AssemblyActivities {
             Dropped dropped,
             List<String> warnings,
             List<String> classes,
-            @Added String read) {
+            @Added String read,
+            @Added List<String> listedClasses) {
         public SegmentSelection {
             read = read == null ? "" : read;
+            listedClasses = listedClasses == null ? List.of() : List.copyOf(listedClasses);
             warnings = List.copyOf(warnings);
             // Earlier releases wrote none.
             classes = classes == null ? List.of(ClassNames.NONE) : List.copyOf(classes);
         }
 
         public SegmentSelection withClasses(List<String> others) {
-            return new SegmentSelection(labels, segments, index, dropped, warnings, others, read);
+            return new SegmentSelection(labels, segments, index, dropped, warnings, others, read, listedClasses);
         }
     }
 

@@ -53,14 +53,20 @@ public record AssemblyConfig(
         @Setting(
                 "without assembly.confirm: whether segments have only the masks that were matched, as in the paper; otherwise the tracks complete them, and frames without a match are added")
         @Added
-        boolean pairsOnly)
+        boolean pairsOnly,
+
+        @Setting(
+                "the classes of the dataset, as a list or a file like classes.names, in which the phrases of a class are the classes that it joins; empty = all")
+        @Added
+        String classes)
         implements Strict {
-    public static final AssemblyConfig DEFAULT =
-            new AssemblyConfig(4, 0.5, 0.35, 0.00002, 0, 0.1, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false);
+    public static final AssemblyConfig DEFAULT = new AssemblyConfig(
+            4, 0.5, 0.35, 0.00002, 0, 0.1, 0, "", /* confirm= */ false, "", /* pairsOnly= */ false, "");
 
     public AssemblyConfig {
         format = format == null ? "" : format;
         copy = copy == null ? "" : copy;
+        classes = classes == null ? "" : classes;
     }
 
     /** The settings for the labels of a detector. Its confidences have a threshold of their own, so only a minimum score that the user has changed applies. */

@@ -2,6 +2,9 @@ package io.flowcut.workflows.video;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.upgrade.Added;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * How the tracks of a video were named.
@@ -11,6 +14,21 @@ import io.flowcut.workflows.ArtifactRef;
  * @param embeddings JSON lines: the embedding of each track, in the order of the tracks; none where a trained model named them
  * @param sources list of what the names were made from, which is to be kept with them
  * @param leftOut tracks that were none of the classes, and are not in the labels
+ * @param searched present where the video was read back from its labels: {@code classes} are then those of the whole output, and these are its own
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record Naming(String model, ArtifactRef classes, ArtifactRef embeddings, ArtifactRef sources, int leftOut) {}
+public record Naming(
+        String model,
+        ArtifactRef classes,
+        ArtifactRef embeddings,
+        ArtifactRef sources,
+        int leftOut,
+        @Added Optional<List<String>> searched) {
+    public Naming {
+        searched = searched == null ? Optional.empty() : searched;
+    }
+
+    public Naming(String model, ArtifactRef classes, ArtifactRef embeddings, ArtifactRef sources, int leftOut) {
+        this(model, classes, embeddings, sources, leftOut, Optional.empty());
+    }
+}

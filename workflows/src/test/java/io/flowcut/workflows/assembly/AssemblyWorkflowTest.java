@@ -60,7 +60,8 @@ class AssemblyWorkflowTest {
             attempts.incrementAndGet();
             selected.add(request.labels());
             ArtifactRef ref = new ArtifactRef("file:/store/" + request.labels(), "x", "0".repeat(64), 1);
-            return new SegmentSelection(request.labels(), ref, ref, Dropped.NONE, List.of(), List.of("object"), "");
+            return new SegmentSelection(
+                    request.labels(), ref, ref, Dropped.NONE, List.of(), List.of("object"), "", List.of());
         }
 
         @Override

@@ -298,7 +298,7 @@ public final class DatasetClips implements ClipSource {
         for (int draw = 0; draw < MOST_DRAWS; draw++) {
             int drawn = draw == 0 ? index : random.integer(size());
             if (!unreadable.contains(examples.origin(drawn).videoId())) {
-                Example part = randomPart(examples.get(drawn), random);
+                Example part = randomPart(examples.get(drawn), random).flattened();
                 Optional<ClipCanvas.Pictures> pictures =
                         unreadable.tryReading(part.video(), () -> frames.pictures(part));
                 if (pictures.isPresent()) {
@@ -395,7 +395,7 @@ public final class DatasetClips implements ClipSource {
 
     private Optional<CrowdPaste.Donor> donor(SeededRandom random) {
         List<Example> pool = Example.spread(examples, DONOR_POOL);
-        Example donor = donors.get(random.integer(pool.size()), pool::get);
+        Example donor = donors.get(random.integer(pool.size()), i -> pool.get(i).flattened());
         return unreadable
                 .tryReading(
                         donor.video(),

@@ -121,7 +121,7 @@ record WholeFrameChoice(
         int frame = example.frames().get(0);
         FrameSize size = WorkingFrames.size(video.width(), video.height());
         List<FrameObject> objects = new ArrayList<>();
-        for (Segment.SegmentObject object : example.objects()) {
+        for (Segment.SegmentObject object : example.flattened().objects()) {
             objects.add(new FrameObject(object.masks().get(0), object.score()).with(null, object.className(), null));
         }
         VideoEvidence.Frame evidence = dataset.evidence(example).get(0);

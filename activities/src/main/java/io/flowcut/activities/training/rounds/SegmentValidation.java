@@ -76,7 +76,7 @@ public record SegmentValidation(ValidationVideos videos, Storage storage, int mo
                     samples.offer(number, count, segment, tracks);
                     return number;
                 });
-                List<Track> truth = ComputedList.of(segment.objects(), object -> object.asTrack(1));
+                List<Track> truth = ComputedList.of(segment.flattened().objects(), object -> object.asTrack(1));
                 clips.add(segment.frames().size(), List.copyOf(truth), tracks);
                 scored++;
                 hasObjects |= !truth.isEmpty();

@@ -1,5 +1,6 @@
 package io.flowcut.worker.jobs.client;
 
+import io.flowcut.activities.assembly.ClassChoice;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.jobs.inputs.Places;
@@ -39,7 +40,12 @@ public record AssemblyJob(List<String> labels, String name, boolean replace) imp
                 .map(given -> Places.checkedUri(given, Files::exists, MISSING))
                 .toList();
         AssembleRequest asked = new AssembleRequest(
-                uris, session.output().uri(), settings(session.config().assembly()), Optional.of(name), replace);
+                uris,
+                session.output().uri(),
+                settings(ClassChoice.read(
+                        session.config().assembly(), session.storage().files())),
+                Optional.of(name),
+                replace);
         AssemblyOpener opener = new AssemblyOpener(asked);
         AssemblyRequest opened = opener.request();
         session.admission().claim(WorkflowIds.assembly(opened), JobKind.ASSEMBLING);

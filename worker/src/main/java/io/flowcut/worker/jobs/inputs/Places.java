@@ -1,5 +1,6 @@
 package io.flowcut.worker.jobs.inputs;
 
+import io.flowcut.activities.assembly.ClassChoice;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.output.Output;
@@ -28,6 +29,7 @@ public final class Places {
             settings.computeIfPresent(key, (any, path) -> absolute(path.toString()));
         }
         config.pipeline().classes().file().ifPresent(file -> settings.put("classes.names", absolute(file)));
+        ClassChoice.file(config.assembly()).ifPresent(file -> settings.put("assembly.classes", absolute(file)));
         return settings;
     }
 

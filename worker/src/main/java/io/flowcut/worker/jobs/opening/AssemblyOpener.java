@@ -2,6 +2,7 @@ package io.flowcut.worker.jobs.opening;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
+import io.flowcut.activities.assembly.ClassChoice;
 import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
@@ -45,7 +46,8 @@ public record AssemblyOpener(AssembleRequest asked) {
         List<String> labels = asked.labels().stream()
                 .map(folder -> Places.requireShared(folder).uri())
                 .toList();
-        AssemblyConfig config = config();
+        ClassChoice.file(config()).ifPresent(Places::requireShared);
+        AssemblyConfig config = ClassChoice.read(config(), files);
         return new Opening<>(output, () -> reserve(request(labels, config), files));
     }
 
