@@ -104,15 +104,23 @@ public record Corrections(
                     .toList();
         }
 
+        /** Whether a mask of another track is only a fragment of this object. A mask of another class is an object of its own, such as a helmet. */
+        boolean hasFragment(Track other, TrackMask mask) {
+            return other.mayBeOfClass(category)
+                    && TrackMask.at(masks(), mask.frame())
+                            .filter(own -> Scores.isChecked(own.score()))
+                            .filter(own -> Rle.intersection(own.mask(), mask.mask())
+                                    > (1 - TrackEdits.SLIVER) * mask.mask().area())
+                            .isPresent();
+        }
+
         boolean staysOpen() {
             return !openOn.isEmpty();
         }
 
-        /** Masks that a person checked have the score 1. They come in the order of their frames. */
+        /** A track of a person's masks, which come in the order of their frames. */
         static CheckedTrack of(int id, Map<Integer, Rle> masks, String category, Map<Integer, Integer> layers) {
-            List<TrackMask> sure = new ArrayList<>();
-            masks.forEach((frame, mask) -> sure.add(new TrackMask(frame, mask, 1)));
-            return new CheckedTrack(new Track(id, 1, sure), category, layers);
+            return new CheckedTrack(new Track(id, 1, new MaskMarks().on(masks)), category, layers);
         }
 
         /** The track with the class that a person gave it, if any. */
@@ -164,8 +172,7 @@ public record Corrections(
     /** The labels of a video: {@link #merge}, without what {@link Occlusion} hides. */
     public List<Track> apply(List<Track> found) {
         Corrections present = on(found);
-        return Lineage.carry(
-                new Occlusion(present.tracks, found).process(present.mergeAsStored(found)), List.of(found));
+        return Lineage.carry(new Occlusion(present.tracks).process(present.mergeAsStored(found)), List.of(found));
     }
 
     /** The same, with the open tracks continued by a labelling. The numbers of the checked tracks are then those of its labels. */
@@ -245,7 +252,7 @@ public record Corrections(
         }
         Set<String> names = new HashSet<>();
         List<List<TrackMask>> kept = pieces.values().stream()
-                .map(piece -> isLeft(piece) ? piece : unreplaced(piece, checked, gone, names))
+                .map(piece -> isLeft(piece) ? piece : unreplaced(track, piece, checked, gone, names))
                 .filter(piece -> !piece.isEmpty())
                 .toList();
         if (kept.stream().mapToInt(List::size).sum() == track.masks().size()) {
@@ -261,7 +268,11 @@ public record Corrections(
 
     /** @param names gets the classes of the checked tracks of the same object */
     private List<TrackMask> unreplaced(
-            List<TrackMask> piece, NearbyTracks<CheckedTrack> checked, NearbyTracks<?> gone, Set<String> names) {
+            Track track,
+            List<TrackMask> piece,
+            NearbyTracks<CheckedTrack> checked,
+            NearbyTracks<?> gone,
+            Set<String> names) {
         List<SampledTrack<CheckedTrack>> same = checked.sameAs(piece);
         List<? extends SampledTrack<?>> taken = gone.sameAs(piece);
         same.forEach(one -> names.add(one.track().category()));
@@ -271,6 +282,7 @@ public record Corrections(
                 .anyMatch(mask -> !replaced.test(mask.frame()));
         List<TrackMask> rest = checked.without(piece);
         rest.removeIf(mask -> replaced.test(mask.frame()) || takenAway.test(mask.frame()));
+        checked.of(piece).forEach(one -> rest.removeIf(mask -> one.track().hasFragment(track, mask)));
         boolean mostlyGone =
                 same.isEmpty() && !taken.isEmpty() && piece.size() <= LONGER * (piece.size() - rest.size());
         return mostlyGone && !isLeft(rest) ? List.of() : rest;

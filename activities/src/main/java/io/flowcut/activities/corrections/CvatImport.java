@@ -41,6 +41,8 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
         APPROVE,
         /** The tracks have names, which an export had as labels. A label that differs is a person's, and is always kept. */
         NAMED_TRACKS,
+        /** The scores of the masks are a detector's confidences, which untouched masks keep unless they are approved. */
+        CONFIDENCES,
         /** The file replaces the present tracks, with all corrections that were made after its export. */
         OVERWRITE
     }
@@ -221,6 +223,12 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
         List<List<TrackMask>> removed = new ArrayList<>(earlier.removed());
         List<Removal> removals = new ArrayList<>(earlier.removals());
         ImportedOrigins origins = new ImportedOrigins(matches, checkedBefore);
+        MaskMarks marks = new MaskMarks();
+        known.tracks()
+                .forEach((id, track) -> marks.keep(
+                        has(Option.CONFIDENCES) && checkedBefore.containsKey(id)
+                                ? track.masks()
+                                : MaskMarks.edited(track.masks(), has(Option.CONFIDENCES))));
         Set<String> left = new HashSet<>();
         Set<Integer> ids = new HashSet<>(known.tracks().keySet());
         int corrected = 0;
@@ -258,7 +266,7 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
             CheckedTrack made = earlierCheck
                     .filter(one -> same && !has(Option.APPROVE))
                     .map(one -> new CheckedTrack(one.track(), category, layers, one.openOn(), one.madeOf()))
-                    .orElseGet(() -> CheckedTrack.of(id, match.masks(), category, layers));
+                    .orElseGet(() -> new CheckedTrack(new Track(id, 1, withMarks(match, marks)), category, layers));
             CheckedTrack now = earlierCheck
                     .filter(one -> same)
                     .map(one -> made.from(one.madeOf()))
@@ -279,6 +287,11 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
                 merged.kept(),
                 deletedChecked,
                 state(changes.matches()));
+    }
+
+    private List<TrackMask> withMarks(Match match, MaskMarks marks) {
+        List<TrackMask> masks = marks.on(match.masks());
+        return has(Option.APPROVE) ? MaskMarks.accepted(masks) : masks;
     }
 
     private void requireSameVideo(CvatTask task, VideoTracks video) {

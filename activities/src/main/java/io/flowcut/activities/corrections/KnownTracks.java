@@ -57,9 +57,7 @@ final class KnownTracks {
         this.video = video;
         Corrections corrections = stored.on(video.tracks());
         List<Track> merged = corrections.merge(video.tracks());
-        new Occlusion(corrections.tracks(), video.tracks())
-                .process(merged)
-                .forEach(track -> visible.put(track.id(), track.masks()));
+        new Occlusion(corrections.tracks()).process(merged).forEach(track -> visible.put(track.id(), track.masks()));
         Set<List<TrackMask>> present = Sets.newIdentityHashSet();
         merged.forEach(track -> present.add(track.masks()));
         removed = new ArrayList<>(ComputedList.of(video.tracks(), Track::masks));

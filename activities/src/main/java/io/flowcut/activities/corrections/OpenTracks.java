@@ -27,11 +27,6 @@ final class OpenTracks {
     /** @param first whether it is the first of a person's masks in its track */
     private record Mark(int id, String category, boolean first, Set<String> madeOf) {}
 
-    /** A found mask in a checked track, where the score 1 stands for a person's. */
-    static TrackMask found(TrackMask mask) {
-        return new TrackMask(mask.frame(), mask.mask(), Math.min(mask.score(), 0.999));
-    }
-
     static List<CheckedTrack> continued(List<CheckedTrack> open, List<Track> found, String labelling) {
         Map<TrackMask, Mark> marks = new HashMap<>();
         for (CheckedTrack one : open) {
@@ -61,7 +56,7 @@ final class OpenTracks {
                         held.forEach(mark -> bound.add(mark.id()));
                     }
                     List<TrackMask> masks = track.masks().stream()
-                            .map(mask -> marks.containsKey(mask) ? mask : found(mask))
+                            .map(mask -> marks.containsKey(mask) ? mask : MaskMarks.found(mask))
                             .toList();
                     String category = classes.isEmpty() ? Corrections.OBJECT : classes.get(0);
                     Set<String> madeOf = held.stream()
@@ -82,11 +77,12 @@ final class OpenTracks {
         List<Track> given = new ArrayList<>();
         int free = Collections.max(Corrections.numbers(open));
         for (CheckedTrack one : open) {
+            Track named = one.named();
             if (bound.contains(one.id())) {
-                given.add(0, new Track(one.id(), 1, one.own()));
+                given.add(0, named.with(one.own()));
             } else {
                 for (TrackMask mask : one.own()) {
-                    given.add(new Track(++free, 1, List.of(mask)));
+                    given.add(named.with(List.of(mask)).numbered(++free));
                 }
             }
         }

@@ -17,7 +17,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -49,23 +48,28 @@ public final class TrackEdits {
 
     private final List<Removal> removals = new ArrayList<>();
     private final List<Track> found;
-    private final boolean learned;
+    private final Finder finder;
 
-    /** The scores of those masks of edited tracks that stay a model's. */
-    private final IdentityHashMap<Rle, Double> scores = new IdentityHashMap<>();
+    private final MaskMarks marks = new MaskMarks();
 
     private String labelling = "";
     private List<FrameRange> complete;
 
+    /** What has found the tracks. A model's masks keep their scores until a person accepts them, while an edit accepts all others. */
+    public enum Finder {
+        DETECTOR,
+        TRAINED_MODEL,
+        OTHER
+    }
+
     /**
      * @param found the tracks of the labelling, without corrections
      * @param complete as {@link CompleteFrames} has them
-     * @param learned whether a trained model found the tracks
      */
-    public TrackEdits(List<Track> found, Corrections stored, List<FrameRange> complete, boolean learned) {
+    public TrackEdits(List<Track> found, Corrections stored, List<FrameRange> complete, Finder finder) {
         this.found = found;
         this.complete = complete;
-        this.learned = learned;
+        this.finder = finder;
         load(stored.on(found));
     }
 
@@ -82,29 +86,29 @@ public final class TrackEdits {
 
     /** Says that a track and its class are right. */
     public void accept(int id) {
-        name(id, track(id).className());
+        if (finder == Finder.DETECTOR && !isMarkedOnly(id)) {
+            vouchForAll(id, track(id).className());
+        } else {
+            name(id, track(id).className());
+        }
     }
 
     public void name(int id, String category) {
-        if (learned ? checked.containsKey(id) : isMarkedOnly(id)) {
+        if (isLearned() ? checked.containsKey(id) : isMarkedOnly(id)) {
             vouch(id, category, Map.of());
-        } else if (learned) {
+        } else if (isLearned()) {
             // The next model's track is known by this mask.
             TrackMask surest = Collections.max(track(id).masks(), Comparator.comparingDouble(TrackMask::score));
             vouch(id, category, Map.of(surest.frame(), surest.mask()));
+        } else if (finder == Finder.DETECTOR) {
+            put(id, masks(id), category, layers(id), /* open= */ false, origins(id));
         } else {
             vouchForAll(id, category);
         }
     }
 
     private void vouchForAll(int id, String category) {
-        store(
-                id,
-                CheckedTrack.of(id, masks(id), category, Map.of()).masks(),
-                category,
-                layers(id),
-                /* open= */ false,
-                origins(id));
+        store(id, MaskMarks.accepted(track(id).masks()), category, layers(id), /* open= */ false, origins(id));
     }
 
     public void delete(int id) {
@@ -186,14 +190,14 @@ public final class TrackEdits {
         Map<Integer, Integer> layers = new HashMap<>();
         String category = Corrections.OBJECT;
         Set<String> madeOf = origins(ids);
-        boolean marks = ids.stream().allMatch(this::isMarkedOnly);
+        boolean open = ids.stream().allMatch(this::isMarkedOnly);
         for (int id : ids) {
             masks(id).forEach((frame, mask) -> masks.merge(frame, mask, Rle::or));
             layers(id).forEach((frame, layer) -> layers.merge(frame, layer, Math::max));
             category = category.equals(Corrections.OBJECT) ? track(id).className() : category;
             remove(id, madeOf, /* deleted= */ false);
         }
-        put(ids.get(0), masks, category, layers, marks, madeOf);
+        put(ids.get(0), masks, category, layers, open, madeOf);
     }
 
     /** Makes a new track of the masks from a frame on. */
@@ -266,19 +270,19 @@ public final class TrackEdits {
     /** The track whose mask in a frame is replaced when a person marks its object again. */
     public Optional<Integer> markedAgain(int frame, Rle drawn) {
         return at(frame).stream()
-                .filter(seen -> learned || isOpen(seen.track().id()))
+                .filter(seen -> isLearned() || isOpen(seen.track().id()))
                 .filter(seen -> seen.pixels().iou(drawn) >= (isOwn(seen) ? SAME : MARKED))
                 .max(Comparator.comparingDouble(seen -> seen.pixels().iou(drawn)))
                 .map(seen -> seen.track().id());
     }
 
     /**
-     * The track that may show a marked object already: of its mask and the new one, the smaller lies mostly in the other. A model's masks do not
-     * count, since they give way to a person's.
+     * The track that may show a marked object already: of its mask and the new one, the smaller lies mostly in the other. A trained model's masks do not
+     * count, since its fragments give way to a person's masks.
      */
     public Optional<Integer> overlapped(int frame, Rle drawn) {
         return at(frame).stream()
-                .filter(seen -> !learned || isOwn(seen))
+                .filter(seen -> !isLearned() || isOwn(seen))
                 .filter(seen -> seen.pixels().liesMostlyIn(drawn) || drawn.liesMostlyIn(seen.pixels()))
                 .max(Comparator.comparingDouble(seen -> seen.pixels().iou(drawn)))
                 .map(seen -> seen.track().id());
@@ -325,23 +329,25 @@ public final class TrackEdits {
     public void markComplete(FrameRange frames) {
         complete = FrameRanges.with(complete, List.of(frames));
         boolean single = frames.size() == 1;
-        List<Rle> drawn = at(frames.first()).stream()
-                .filter(this::isOwn)
-                .map(Seen::pixels)
-                .toList();
+        List<Seen<Track>> own = at(frames.first()).stream().filter(this::isOwn).toList();
         for (Track track : List.copyOf(tracks.values())) {
             int id = track.id();
             List<TrackMask> all = track.masks();
             int first = TrackMask.before(all, frames.first());
             Map<Integer, Rle> seen = Pieces.byFrame(all.subList(first, TrackMask.before(all, frames.end())));
-            if (single) {
-                // What lies under a person's masks is no further object.
+            if (single && isLearned()) {
+                // A model that has learned from few masks merges neighbours, so what is under a person's mask of its
+                // class is no further object.
+                List<Rle> drawn = own.stream()
+                        .filter(one -> track.mayBeOfClass(one.track().className()))
+                        .map(Seen::pixels)
+                        .toList();
                 seen.replaceAll((frame, mask) -> drawn.contains(mask) ? mask : rest(mask, drawn));
             }
             if (visible(seen).isEmpty() || isMarkedOnly(id)) {
                 continue;
             }
-            if (single || (seen.size() < all.size() && (learned || checked.containsKey(id)))) {
+            if (single || (seen.size() < all.size() && (isLearned() || checked.containsKey(id)))) {
                 vouch(id, category(id), seen);
             } else {
                 vouchForAll(id, category(id));
@@ -376,14 +382,21 @@ public final class TrackEdits {
         return checked.keySet().stream().filter(id -> masks(id).equals(masks)).findFirst();
     }
 
-    /** All other tracks count as seen and left, so that none of them gives way to an edited track that it overlaps. */
+    /** All other tracks count as seen and left, so that none of them gives way to an edited track that it overlaps. Only a trained model's fragments do. */
     public Corrections corrections() {
+        NearbyTracks<CheckedTrack> edited = new NearbyTracks<>(List.copyOf(checked.values()), CheckedTrack::own);
         Set<String> left = tracks.values().stream()
-                .filter(track -> !checked.containsKey(track.id()))
+                .filter(track -> !checked.containsKey(track.id()) && !(isLearned() && hasFragmentOf(edited, track)))
                 .map(track -> Corrections.digest(track.masks()))
                 .collect(Collectors.toSet());
         return new Corrections(
                 List.copyOf(checked.values()), List.copyOf(removed), left, Set.of(), List.copyOf(removals));
+    }
+
+    private static boolean hasFragmentOf(NearbyTracks<CheckedTrack> edited, Track track) {
+        return edited.of(track.masks()).stream()
+                .anyMatch(one ->
+                        track.masks().stream().anyMatch(mask -> one.track().hasFragment(track, mask)));
     }
 
     private static NavigableMap<Integer, Rle> visible(Map<Integer, Rle> drawn) {
@@ -407,19 +420,19 @@ public final class TrackEdits {
             Map<Integer, Integer> layers,
             boolean open,
             Set<String> madeOf) {
-        List<TrackMask> all = new ArrayList<>();
-        masks.forEach((frame, mask) -> all.add(new TrackMask(frame, mask, scores.getOrDefault(mask, 1.0))));
+
         Map<Integer, Integer> own = new HashMap<>(layers);
         own.keySet().retainAll(masks.keySet());
-        store(id, all, category, own, open, madeOf);
+        store(id, marks.on(masks), category, own, open, madeOf);
     }
 
     /** Makes some masks of a track a person's, and leaves the others as they are. */
     private void vouch(int id, String category, Map<Integer, Rle> sure) {
         boolean fresh = !checked.containsKey(id);
         Map<Integer, TrackMask> masks = new TreeMap<>();
-        track(id).masks().forEach(mask -> masks.put(mask.frame(), fresh ? OpenTracks.found(mask) : mask));
-        sure.forEach((frame, mask) -> masks.put(frame, new TrackMask(frame, mask, 1)));
+        track(id).masks().forEach(mask -> masks.put(mask.frame(), fresh ? MaskMarks.found(mask) : mask));
+        marks.keep(List.copyOf(masks.values()));
+        MaskMarks.accepted(marks.on(sure)).forEach(mask -> masks.put(mask.frame(), mask));
         store(id, List.copyOf(masks.values()), category, layers(id), fresh || isOpen(id), origins(id));
     }
 
@@ -436,8 +449,12 @@ public final class TrackEdits {
         tracks.put(id, now.named());
     }
 
+    private boolean isLearned() {
+        return finder == Finder.TRAINED_MODEL;
+    }
+
     private boolean isOpen(int id) {
-        return Optional.ofNullable(checked.get(id)).map(CheckedTrack::staysOpen).orElse(learned);
+        return Optional.ofNullable(checked.get(id)).map(CheckedTrack::staysOpen).orElse(isLearned());
     }
 
     private boolean isOwn(Seen<Track> seen) {
@@ -472,15 +489,11 @@ public final class TrackEdits {
         return Optional.ofNullable(tracks.get(id)).orElseThrow(() -> badInput("track " + id, "there is none"));
     }
 
+    /** The pixels of a track that is being edited. Those that stay as they are get their marks back when they are stored. */
     private NavigableMap<Integer, Rle> masks(int id) {
-        NavigableMap<Integer, Rle> masks = new TreeMap<>();
-        for (TrackMask mask : track(id).masks()) {
-            masks.put(mask.frame(), mask.mask());
-            if (checked.containsKey(id) ? !Scores.isChecked(mask.score()) : learned) {
-                scores.put(mask.mask(), OpenTracks.found(mask).score());
-            }
-        }
-        return masks;
+        List<TrackMask> masks = track(id).masks();
+        marks.keep(checked.containsKey(id) ? masks : MaskMarks.edited(masks, finder != Finder.OTHER));
+        return Pieces.byFrame(masks);
     }
 
     private Map<Integer, Integer> layers(int id) {

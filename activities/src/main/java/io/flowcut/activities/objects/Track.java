@@ -52,6 +52,11 @@ public record Track(
         return named == null ? ClassNames.NONE : named.name();
     }
 
+    /** Whether it may show an object of a class: it has that class, or none. */
+    public boolean mayBeOfClass(String name) {
+        return named == null || named.name().equals(name);
+    }
+
     /** The same under another number, and without a parent, whose number may change too. */
     public Track numbered(int number) {
         return new Track(number, score, masks, named);

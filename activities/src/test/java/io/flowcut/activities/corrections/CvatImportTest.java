@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
+import io.flowcut.activities.corrections.TrackEdits.Finder;
 import io.flowcut.activities.formats.export.CvatExport;
 import io.flowcut.activities.formats.labels.CvatTask;
 import io.flowcut.activities.objects.Outline;
@@ -326,7 +328,10 @@ class CvatImportTest {
                 UPPER.masks().stream()
                         .map(mask -> new TrackMask(mask.frame(), box(0, 0, 64, 20), 1))
                         .toList());
-        Corrections covered = edited(edits -> edits.add(Pieces.byFrame(cover.masks())));
+        Corrections drawn = edited(edits -> edits.add(Pieces.byFrame(cover.masks())));
+        Map<Integer, Integer> above = Maps.transformValues(Pieces.byFrame(cover.masks()), mask -> 1);
+        Corrections covered = new Corrections(
+                List.of(new Corrections.CheckedTrack(cover, Corrections.OBJECT, above)), List.of(), drawn.left());
         assertThat(covered.apply(VIDEO.tracks())).extracting(Track::id).containsExactly(2, 3);
 
         assertThat(after(covered, read(task().track(LOWER, ALL).track(cover, ALL)))
@@ -335,7 +340,7 @@ class CvatImportTest {
     }
 
     private static Corrections edited(Consumer<TrackEdits> edit) {
-        TrackEdits edits = new TrackEdits(VIDEO.tracks(), Corrections.NONE, List.of(), false);
+        TrackEdits edits = new TrackEdits(VIDEO.tracks(), Corrections.NONE, List.of(), Finder.OTHER);
         edit.accept(edits);
         return edits.corrections();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.corrections.TrackEdits.Finder;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
@@ -40,7 +41,8 @@ class OpenTracksTest {
     }
 
     private void edit(List<Track> found, Consumer<TrackEdits> edit) {
-        TrackEdits edits = new TrackEdits(found, corrections, List.of(), !found.isEmpty());
+        TrackEdits edits =
+                new TrackEdits(found, corrections, List.of(), found.isEmpty() ? Finder.OTHER : Finder.TRAINED_MODEL);
         edit.accept(edits);
         corrections = Json.own(Json.bytes(edits.corrections()), Corrections.class);
     }
@@ -155,7 +157,7 @@ class OpenTracksTest {
 
     @Test
     void markingAnObjectAgainReplacesTheModelsMaskOfIt() {
-        TrackEdits edits = new TrackEdits(List.of(at(1, 0), at(2, 30)), corrections, List.of(), true);
+        TrackEdits edits = new TrackEdits(List.of(at(1, 0), at(2, 30)), corrections, List.of(), Finder.TRAINED_MODEL);
         assertThat(edits.markedAgain(3, square(34))).contains(2);
         assertThat(edits.markedAgain(3, square(38))).isEmpty();
     }

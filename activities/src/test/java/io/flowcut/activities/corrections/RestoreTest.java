@@ -3,6 +3,7 @@ package io.flowcut.activities.corrections;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.corrections.TrackEdits.Finder;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
@@ -48,7 +49,7 @@ class RestoreTest {
     }
 
     private TrackEdits open() {
-        return new TrackEdits(found, stored, List.of(), false);
+        return new TrackEdits(found, stored, List.of(), Finder.OTHER);
     }
 
     /** Each edit goes through the file, as in a review. */

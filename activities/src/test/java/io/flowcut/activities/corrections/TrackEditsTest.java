@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
+import io.flowcut.activities.corrections.TrackEdits.Finder;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
@@ -35,7 +36,7 @@ class TrackEditsTest {
     }
 
     private static Corrections edit(List<Track> found, Corrections earlier, Consumer<TrackEdits> edit) {
-        TrackEdits edits = new TrackEdits(found, earlier, List.of(), false);
+        TrackEdits edits = new TrackEdits(found, earlier, List.of(), Finder.OTHER);
         edit.accept(edits);
         return edits.corrections();
     }
@@ -134,7 +135,7 @@ class TrackEditsTest {
     void anObjectThatIsTakenOutLeavesNoSliverAndIsKnownByItsMasksAfterwards() {
         List<Track> found = List.of(track(1, 0, 0, 3));
         Map<Integer, Rle> drawn = Map.of(0, square(5), 1, square(1));
-        TrackEdits edits = new TrackEdits(found, Corrections.NONE, List.of(), false);
+        TrackEdits edits = new TrackEdits(found, Corrections.NONE, List.of(), Finder.OTHER);
         assertThat(edits.withExactly(drawn)).isEmpty();
         assertThat(edits.takeOut(1, drawn)).isEqualTo(2);
         assertThat(edits.corrections().apply(found).get(0).masks())
@@ -164,13 +165,13 @@ class TrackEditsTest {
     }
 
     @Test
-    void aDrawnObjectIsTakenOutOfTheTrackBelowItAndMendingChangesOnlyItsFrames() {
+    void aDrawnObjectLeavesTheTrackBelowItWholeAndMendingChangesOnlyItsFrames() {
         List<Track> found = List.of(track(1, 0, 0, 3));
         Rle nothing = square(0).without(square(0));
         Corrections added = edit(found, Corrections.NONE, edits -> edits.add(Map.of(0, square(1), 1, square(1))));
         assertThat(added.apply(found).get(0).masks())
                 .extracting(mask -> mask.mask().area())
-                .containsExactly(10L, 10L, 100L);
+                .containsExactly(100L, 100L, 100L);
         assertThat(added.apply(found).get(1).masks())
                 .extracting(TrackMask::mask)
                 .containsOnly(square(1));
@@ -183,7 +184,7 @@ class TrackEditsTest {
     }
 
     @Test
-    void aRiderIsTakenOutOfAMotorbikeThatWasAcceptedOrDrawnAfterHim() {
+    void aRiderOverlapsAMotorbikeThatWasAcceptedOrDrawnAfterHim() {
         Rle rider = Rle.encode(BinaryMask.where(64, 16, new Box(2, 2, 4, 4), pixel -> true));
         Track motorbike = track(1, 0, 0, 1);
 
@@ -199,7 +200,7 @@ class TrackEditsTest {
         for (List<Track> labels : List.of(accepted.apply(List.of(motorbike)), drawn.apply(List.of()))) {
             assertThat(labels)
                     .extracting(track -> track.masks().get(0).mask())
-                    .containsExactlyInAnyOrder(rider, square(0).without(rider));
+                    .containsExactlyInAnyOrder(rider, square(0));
         }
     }
 
@@ -243,7 +244,7 @@ class TrackEditsTest {
 
     @Test
     void whatCannotBeDoneNamesTheTrack() {
-        TrackEdits edits = new TrackEdits(List.of(track(1, 0, 2, 5)), Corrections.NONE, List.of(), false);
+        TrackEdits edits = new TrackEdits(List.of(track(1, 0, 2, 5)), Corrections.NONE, List.of(), Finder.OTHER);
         assertThatThrownBy(() -> edits.accept(7)).hasMessage("track 7: there is none");
         assertThatThrownBy(() -> edits.split(1, 2)).hasMessageContaining("track 1: it is not seen on both sides");
         assertThatThrownBy(() -> edits.cut(1, 0, 2)).hasMessage("track 1: it has no mask in these frames");
@@ -275,7 +276,7 @@ class TrackEditsTest {
     @Test
     void deletedTracksComeBackWithoutThoseThatWereJoinedAndTheirFramesAreNoLongerComplete() {
         List<Track> found = List.of(track(1, 0, 0, 8), track(2, 15, 0, 8), track(3, 30, 0, 3));
-        TrackEdits edits = new TrackEdits(found, Corrections.NONE, List.of(new FrameRange(0, 8)), false);
+        TrackEdits edits = new TrackEdits(found, Corrections.NONE, List.of(new FrameRange(0, 8)), Finder.OTHER);
         edits.join(List.of(1, 2));
         edits.delete(3);
 

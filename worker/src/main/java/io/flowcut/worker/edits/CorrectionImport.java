@@ -73,8 +73,10 @@ public record CorrectionImport(FlowCutConfig config, String out) {
                 VideoInfo info = video.info();
                 VideoTracks found = VideoTracks.read(store, video);
                 CvatHistory history = new CvatHistory(storage.files(), output.root(), one.video());
-                CvatImport.Result changes =
-                        file.compare(one.task(), found, checked.of(info), history, wanted.isPresent());
+                CvatImport.Result changes = file.with(
+                                CvatImport.Option.CONFIDENCES,
+                                video.detections().isPresent())
+                        .compare(one.task(), found, checked.of(info), history, wanted.isPresent());
                 imported.add(new Imported(one.video(), changes));
                 changes.corrections().ifPresent(corrections -> {
                     checked.put(Map.of(info, corrections));

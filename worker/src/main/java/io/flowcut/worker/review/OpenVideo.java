@@ -45,12 +45,19 @@ record OpenVideo(
     }
 
     TrackEdits edits() {
-        return new TrackEdits(found, checked.corrections(), checked.complete(), learned);
+        return new TrackEdits(found, checked.corrections(), checked.complete(), finder());
+    }
+
+    private TrackEdits.Finder finder() {
+        if (learned) {
+            return TrackEdits.Finder.TRAINED_MODEL;
+        }
+        return result.detections().isPresent() ? TrackEdits.Finder.DETECTOR : TrackEdits.Finder.OTHER;
     }
 
     /** What an edit makes of some corrections of it. */
     Checked edited(Checked from, Consumer<TrackEdits> edit) {
-        TrackEdits edits = new TrackEdits(found, from.corrections(), from.complete(), learned);
+        TrackEdits edits = new TrackEdits(found, from.corrections(), from.complete(), finder());
         edit.accept(edits);
         return new Checked(edits.corrections(), edits.complete());
     }

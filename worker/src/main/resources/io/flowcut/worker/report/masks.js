@@ -50,6 +50,9 @@ export function placeOf(runs, { width, height }) {
   return { x: left / width, y: top / height, width: (right - left) / width, height: (bottom - top) / height };
 }
 
+/** @param {number[]} runs */
+export const areaOf = (runs) => runs.reduce((area, length, i) => area + (i % 2) * length, 0);
+
 /**
  * The area of a mask, and how far it is from a pixel.
  * @param {number[]} runs
@@ -58,14 +61,12 @@ export function placeOf(runs, { width, height }) {
  * @param {number} y
  */
 export function measure(runs, width, x, y) {
-  let area = 0;
   let distance = Infinity;
   forRuns(runs, (first, end) => {
-    area += end - first;
     const row = Math.floor(first / width);
     distance = Math.min(distance, Math.hypot(x - clamp(x, first - row * width, end - 1 - row * width), y - row));
   });
-  return { area, distance };
+  return { area: areaOf(runs), distance };
 }
 
 /**

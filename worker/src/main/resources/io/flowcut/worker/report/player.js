@@ -1,6 +1,6 @@
 // Plays one video with its masks, in the report and in a review. A page has one player.
 import { clamp, find } from "./dom.js";
-import { Overlay, colour, measure, placeOf } from "./masks.js";
+import { Overlay, areaOf, colour, measure, placeOf } from "./masks.js";
 import { Names } from "./names.js";
 import { Timeline } from "./timeline.js";
 import { Zoom, between } from "./zoom.js";
@@ -487,16 +487,18 @@ export class Player {
       .map(([position, runs]) => ({
         track: video.tracks[position],
         runs,
+        area: areaOf(runs),
         selected: this.selected.has(video.tracks[position].id),
       }))
       .filter(({ track }) => !draft?.runs.length || track.id !== draft.replaces)
-      .sort((a, b) => Number(a.selected) - Number(b.selected));
+      .sort((a, b) => Number(a.selected) - Number(b.selected) );
     const line = Math.round(density);
     const opacity = this.#toggles.f.checked ? this.#opacity.valueAsNumber / 100 : 0;
     const others = this.selected.size || this.draft ? opacity / 2 : opacity;
     overlay.clear(canvas, video);
     if (frame.lookedAt) overlay.hatchOutside(frame.lookedAt);
-    for (const { track, runs, selected } of masks) {
+    // A mask inside another one stays visible, also while the larger one is selected.
+    for (const { track, runs, selected } of [...masks].sort((a, b) => b.area - a.area)) {
       overlay.paint(runs, {
         fill: colour(track.id),
         opacity: selected ? opacity : others,

@@ -1,5 +1,6 @@
 // Marks many objects in a row, each by one box or click. They wait for SAM in their order, and the person waits for none.
 import { counted, find } from "../report/dom.js";
+import { areaOf } from "../report/masks.js";
 import { between } from "../report/zoom.js";
 import { post } from "./api.js";
 import { LAST_FRAME } from "./clicks.js";
@@ -115,7 +116,7 @@ export class Marking {
    */
   async #confirm({ runs, overlaps, replaces }, { video, frame, clicks }, single) {
     const pixels = runs.reduce((sum, run) => sum + run, 0);
-    const share = runs.reduce((sum, run, i) => sum + (i % 2) * run, 0) / pixels;
+    const share = areaOf(runs) / pixels;
     const largest = (store.videos.get(video)?.tracks ?? []).reduce((most, { size }) => Math.max(most, size), 0);
     const large = largest
       ? share > LARGE_FACTOR * largest || share > Math.max(LARGE_SHARE, 2 * largest)

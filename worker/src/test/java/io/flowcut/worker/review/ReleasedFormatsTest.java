@@ -77,15 +77,16 @@ class ReleasedFormatsTest {
 
         assertThat(classes(labels)).startsWith(classes.toArray(String[]::new)).endsWith(NAME);
         assertThat(tracks).as("the correction of the release").anyMatch(Shown::checked);
-        assertThat(tracks(labels)).zipSatisfy(tracks, (now, before) -> {
+        List<Shown> after = tracks(labels);
+        assertThat(after).zipSatisfy(tracks, (now, before) -> {
             boolean named = before.equals(first);
-            assertThat(now)
+            assertThat(new Shown(now.video(), now.id(), now.category(), now.checked(), withoutDrawn(now, tracks)))
                     .isEqualTo(new Shown(
                             before.video(),
                             before.id(),
                             named ? NAME : before.category(),
                             named || before.checked(),
-                            visibleMasks(before, tracks)));
+                            withoutDrawn(before, tracks)));
         });
     }
 
@@ -124,15 +125,16 @@ class ReleasedFormatsTest {
         return List.copyOf(new TreeMap<>(DatasetFinder.open(labels).categoryNames()).values());
     }
 
-    /** Format 1 let a found track overlap a drawn one. Since then, the drawn track hides it. */
-    private static Map<Integer, Rle> visibleMasks(Shown track, List<Shown> all) {
+    /** Formats 2 to 10 cut a drawn track out of the found ones, which now get these pixels back. */
+    private static Map<Integer, Rle> withoutDrawn(Shown track, List<Shown> all) {
         Map<Integer, Rle> masks = new TreeMap<>(track.masks());
         for (Shown other : all) {
-            if (other.checked() && !track.checked() && other.video().equals(track.video())) {
+            if (other.checked() && other.id() != track.id() && other.video().equals(track.video())) {
                 other.masks()
                         .forEach((frame, drawn) -> masks.computeIfPresent(frame, (any, mask) -> mask.without(drawn)));
             }
         }
+        masks.values().removeIf(mask -> mask.area() == 0);
         return masks;
     }
 

@@ -15,6 +15,7 @@ import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.TestData;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.service.ProgramProcess;
+import io.flowcut.workflows.video.Box;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -228,6 +229,39 @@ class ReviewPageTest {
         browser.await("#paths-hint", "A dot ends each path");
         browser.awaitCount("#paths g", 2);
         browser.awaitCount("#objects .now", 1);
+    }
+
+    @Test
+    void aMaskInsideAnotherOneIsShownAndPickedAndBothStayWhole() throws Exception {
+        Rle whole = mask(1, 0);
+        double[] inside = middle(whole);
+        Rle part = whole.and(Rle.ofBox(
+                new Box((int) (320 * inside[0]) - 5, (int) (200 * inside[1]) - 5, 10, 10), 320, 200));
+        Reviewed.leaveInQueue(out, "1", Marked.Kind.ADD, 0, 0, 1, Map.of(0, part));
+        try (Reviewed review = new Reviewed(out.toString())) {
+            review.awaitSaved(1);
+            browser.open(review.address);
+            browser.awaitCount(".tile", 5);
+            play(FIRST, 1);
+            browser.type("0", "i");
+            browser.await("#whole", "1.0×");
+            // At full opacity, a pixel has the colour of the mask in front.
+            String colour = """
+                Object.assign(opacity, {value: 100}).oninput();
+                await new Promise(requestAnimationFrame);
+                const pixel = canvas.getContext('2d').getImageData(canvas.width * arguments[0], canvas.height * arguments[1], 1, 1).data;
+                return pixel[2] > pixel[0] ? 'blue' : 'red'""";
+            assertThat(browser.run(colour, inside[0], inside[1]))
+                    .as("track 3 over the selected track 1")
+                    .isEqualTo("blue");
+
+            browser.clickFrame(inside[0], inside[1], false);
+            browser.await("#selection", "Track 3");
+            browser.type("n", "helmet", Keys.ENTER);
+            browser.await(".track", "helmet");
+            review.awaitLabels();
+            assertThat(List.of(mask(1, 0), mask(3, 0))).containsExactly(whole, part);
+        }
     }
 
     @Test
