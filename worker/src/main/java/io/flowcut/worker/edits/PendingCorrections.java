@@ -9,6 +9,7 @@ import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.output.Journal;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.OutputWriter;
 import io.flowcut.worker.output.Revision;
@@ -64,7 +65,7 @@ public final class PendingCorrections {
     private static boolean isSettled(Path folder) {
         Location root = Location.of(folder);
         return !Files.isDirectory(folder.resolve(OutputNames.OWN))
-                || (!Files.isRegularFile(folder.resolve(OutputNames.PUBLISHING))
+                || (!Journal.isIn(DiskFiles.FAST, root)
                         && !OutputSnapshot.lacksCorrections(DiskFiles.FAST, root)
                         && new WaitingObjects(DiskFiles.FAST, root).count() == 0);
     }

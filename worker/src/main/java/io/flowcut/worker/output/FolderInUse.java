@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /** Another writer is changing an output folder. */
@@ -31,7 +32,9 @@ public final class FolderInUse extends FlowCutException {
             SignOfLife.give();
             try {
                 // A review leaves the folder free for at least a second between its commits.
-                Thread.sleep(PAUSE.multipliedBy(Math.min(refusals, 5)).toMillis());
+                long longest = PAUSE.multipliedBy(Math.min(refusals, 5)).toMillis();
+                // Writers that have asked at once have all withdrawn, and must not come back at once.
+                Thread.sleep(ThreadLocalRandom.current().nextLong(longest / 4, longest));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw StepStoppedException.interrupted();

@@ -1,21 +1,18 @@
 package io.flowcut.worker.output;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
 import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.output.OutputFormat;
+import io.flowcut.worker.output.JournalEntry.Part;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.request.RequestActivities.StagedLabels;
-import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,146 +21,129 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one file by which writers on all machines take turns in an output folder, and by which any of them finishes the commit of one that was killed. A writer
- * creates it by a conditional write, renews it while it works, enters its {@link Commit}, and deletes it when that is carried out. A commit that is entered will
- * happen, and before that nothing has changed.
+ * The files by which writers on all machines take turns in an output folder, and by which any of them finishes the {@link Commit} of one that was killed. A
+ * commit that is entered will happen, and before that nothing has changed.
+ *
+ * <p>Each writer has files of its own, and lists the folder after each write. Of two that write at once, at least one sees the other. So this needs neither
+ * conditional requests, which stores ignore or spell in their own ways, nor locks that hold across machines. A repeated request cannot harm the next writer,
+ * since no name is used for two turns.
+ *
+ * <p>To replace a dead writer, the next one revokes its turn, copies its commit, and only then deletes its turn. A writer that only stood still either finds
+ * the revocation after it has written its commit, or wrote that early enough to be copied.
  */
-final class Journal implements AutoCloseable {
+public final class Journal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
     private static final Duration RENEWAL = Claim.PROCESS_LEASE.dividedBy(3);
 
     private final FileSystem files;
     private final Location root;
-    private final Location file;
     private final String lock;
-    private final String opened = Instant.now() + " " + UUID.randomUUID();
+    private final String writer;
     private final ScheduledExecutorService renewal =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("journal"));
+
+    /** The files of this turn and of earlier ones that are deleted at the end. */
+    private final Set<Location> leftovers = new HashSet<>();
+
     private Optional<Commit> commit = Optional.empty();
-    private Optional<StagedLabels> released = Optional.empty();
     private Stopwatch sinceRenewal = Stopwatch.createStarted();
     private boolean closed;
 
-    /**
-     * The content of the file.
-     *
-     * @param opened when its writer took it, and a random id. Release 0.7.0 has an object under this name, so it passes over this journal with a warning
-     * @param lock names the {@link FolderLock} that its writer holds, so whoever gets that lock knows that the writer is gone. It is empty when the writer has given up
-     * @param renewed makes each version of the file differ, and so its ETag
-     * @param released the journal of a job of release 0.7.0 that is being finished
-     */
-    @JsonIgnoreProperties(ignoreUnknown = true)
-    private record Entry(
-            String opened, String lock, String renewed, Optional<Commit> commit, Optional<StagedLabels> released) {}
-
-    /**
-     * Takes the journal, with what a dead writer has left in it.
-     *
-     * @param lock names the {@link FolderLock} that the caller holds
-     * @param owner whether the caller is the job that owns the folder, so that no other job can be publishing
-     * @throws FolderInUse when its writer may be alive
-     */
-    Journal(FileSystem files, Location root, String lock, boolean owner) {
+    private Journal(FileSystem files, Location root, String lock) {
         this.files = files;
         this.root = root;
         this.lock = lock;
-        file = root.resolve(OutputNames.PUBLISHING);
-        Optional<FileSystem.Entry> seen = look();
-        if (seen.isPresent()) {
-            Entry left = read().orElseThrow(() -> new FolderInUse(root));
-            if (mayBeAlive(left, seen.get().modified(), owner)) {
-                throw new FolderInUse(root);
-            }
-            left.commit().ifPresent(entered -> OutputFormat.requireSupported(files, entered.stagedIn(root)));
-            commit = left.commit();
-            released = left.released();
+        writer = JournalEntry.newWriter(lock);
+    }
+
+    /**
+     * Takes the turn, with the commit that a dead writer has left.
+     *
+     * @param lock names the {@link FolderLock} that the caller holds
+     * @throws FolderInUse when another writer may be alive
+     */
+    static Journal take(FileSystem files, Location root, String lock) {
+        Journal journal = new Journal(files, root, lock);
+        // Those who wait write nothing, and so do not turn each other away.
+        journal.requireDead(JournalEntry.allIn(files, root));
+        try {
+            journal.begin();
+            return journal;
+        } catch (RuntimeException | Error e) {
+            journal.close();
+            throw e;
         }
-        if (!write(seen, lock, /* taking= */ true)) {
-            throw new FolderInUse(root);
+    }
+
+    /** Whether a writer is changing an output folder, or was killed while it did. */
+    public static boolean isIn(FileSystem files, Location root) {
+        return JournalEntry.anyIn(files, root);
+    }
+
+    private synchronized void begin() {
+        List<JournalEntry> dead = requireDead(write(Part.TURN));
+        while (dead.stream().anyMatch(JournalEntry::holdsTurn)) {
+            dead.stream().filter(JournalEntry::holdsTurn).forEach(other -> put(Part.REVOKED, other.writer()));
+            dead = requireDead(others());
         }
+        // Several commits are copies of one, or none of them has begun.
+        dead.stream()
+                .flatMap(other -> other.commit(files, root).stream())
+                .findFirst()
+                .ifPresent(left -> {
+                    OutputFormat.requireSupported(files, left.stagedIn(root));
+                    enter(left);
+                });
+        List<Location> turns = dead.stream()
+                .flatMap(other -> other.file(Part.TURN).stream())
+                .map(FileSystem.Entry::location)
+                .toList();
+        files.delete(turns);
+        dead.forEach(other -> other.parts().values().forEach(file -> leftovers.add(file.location())));
+        turns.forEach(leftovers::remove);
         Future<?> unused = renewal.scheduleWithFixedDelay(
                 this::tryToRenew, RENEWAL.toSeconds(), RENEWAL.toSeconds(), TimeUnit.SECONDS);
     }
 
-    static boolean isIn(FileSystem files, Location root) {
-        return files.isFile(root.resolve(OutputNames.PUBLISHING));
-    }
-
-    private boolean mayBeAlive(Entry left, Instant written, boolean owner) {
-        if (left.opened().isEmpty()) {
-            return !owner && releasedJobMayGoOn(written);
+    private List<JournalEntry> requireDead(List<JournalEntry> others) {
+        if (others.stream().anyMatch(other -> other.mayBeAlive(lock))) {
+            throw new FolderInUse(root);
         }
-        return !left.lock().isEmpty()
-                && !left.lock().equals(lock)
-                && written.plus(Claim.PROCESS_LEASE).isAfter(Instant.now());
+        return others;
     }
 
-    /** Release 0.7.0 does not renew its journal, so the claim of its job has to tell whether that is alive, or will be retried by another worker. */
-    private boolean releasedJobMayGoOn(Instant written) {
-        return Claim.all(files, root, any -> false).stream()
-                .filter(claim -> !claim.owner().finished() && claim.owner().sinceMillis() <= written.toEpochMilli())
-                .anyMatch(claim -> !claim.owner().firstRun().isEmpty()
-                        || !(claim.owner().process().isHere() || claim.isOlderThan(Claim.PROCESS_LEASE)));
+    private void put(Part part, String whose) {
+        byte[] content = Json.line(new JournalEntry.Content(commit.filter(any -> part == Part.COMMIT)));
+        files.write(part.of(root, whose), out -> out.write(content));
     }
 
-    private Optional<FileSystem.Entry> look() {
-        return files.statFile(file);
-    }
-
-    private Optional<Entry> read() {
-        return files.read(file).map(content -> {
-            try {
-                JsonNode json = Json.COMPACT.readTree(content);
-                if (json.path("opened").isObject()) {
-                    return new Entry(
-                            "",
-                            "",
-                            "",
-                            Optional.empty(),
-                            Optional.of(Json.COMPACT.treeToValue(json, StagedLabels.class)));
-                }
-                if (!json.path("opened").isTextual() || !json.path("lock").isTextual()) {
-                    throw new IOException("opened or lock is missing");
-                }
-                return Json.COMPACT.treeToValue(json, Entry.class);
-            } catch (IOException e) {
-                throw FlowCutException.badInput(file, "is damaged; delete it if nothing writes to this folder");
-            }
-        });
-    }
-
-    private boolean isOwn() {
-        return read().filter(entry -> entry.opened().equals(opened)).isPresent();
-    }
-
-    /**
-     * A refusal is checked by reading the file, since a repeated request may be refused after its first attempt has succeeded.
-     *
-     * @param taking whether another writer may be writing at the same time. The file is then read in any case, since not every store has conditional writes
-     */
-    private boolean write(Optional<FileSystem.Entry> seen, String held, boolean taking) {
+    /** Writes a file of this writer, makes sure that it still has its turn, and returns the other writers. */
+    private List<JournalEntry> write(Part part) {
         Stopwatch began = Stopwatch.createStarted();
-        Entry entry = new Entry(opened, held, Instant.now().toString(), commit, released);
-        boolean accepted = files.writeIfUnchanged(file, seen, Json.line(entry));
-        boolean written = (accepted && !taking)
-                || read().filter(now ->
-                                now.opened().equals(opened) && now.renewed().equals(entry.renewed()))
-                        .isPresent();
-        sinceRenewal = written ? began : sinceRenewal;
-        return written;
+        if (part != Part.TURN) {
+            leftovers.add(part.of(root, writer));
+        }
+        put(part, writer);
+        List<JournalEntry> others = others();
+        sinceRenewal = began;
+        return others;
     }
 
-    private void rewrite(String held) {
-        Optional<FileSystem.Entry> seen = look();
-        if (!isOwn() || !write(seen, held, /* taking= */ false)) {
-            throw FlowCutException.storage(root, "another writer has taken it while this process stood still", null);
+    private List<JournalEntry> others() {
+        List<JournalEntry> all = JournalEntry.allIn(files, root);
+        if (all.stream().noneMatch(entry -> entry.writer().equals(writer) && entry.holdsTurn())) {
+            throw FlowCutException.storage(
+                    root,
+                    "another writer has taken it while this process stood still, or its listing lacks a file that was just written",
+                    null);
         }
+        return all.stream().filter(entry -> !entry.writer().equals(writer)).toList();
     }
 
     private synchronized void tryToRenew() {
         try {
             if (!closed) {
-                rewrite(lock);
+                write(Part.RENEWED);
             }
         } catch (FlowCutException e) {
             LOG.info("the journal is not renewed: {}", e.getMessage());
@@ -173,7 +153,7 @@ final class Journal implements AutoCloseable {
     /** @throws FlowCutException of type Storage when another writer may have taken this one for dead */
     synchronized void requireHeld() {
         if (sinceRenewal.elapsed().compareTo(Claim.PROCESS_LEASE.dividedBy(2)) > 0) {
-            rewrite(lock);
+            write(Part.RENEWED);
         }
     }
 
@@ -182,22 +162,15 @@ final class Journal implements AutoCloseable {
         return commit;
     }
 
-    /** What a killed job of release 0.7.0 was publishing. */
-    synchronized Optional<StagedLabels> released() {
-        return released;
-    }
-
     /** Decides a commit. Where this fails, the commit may be entered all the same, and the next writer then carries it out. */
     synchronized void enter(Commit next) {
         commit = Optional.of(next);
-        released = Optional.empty();
-        rewrite(lock);
+        write(Part.COMMIT);
     }
 
-    /** Notes that nothing is left to do. Doing it again would change nothing, so the file need not say so at once. */
+    /** Notes that nothing is left to do. Doing it again would change nothing, so the files need not say so at once. */
     synchronized void carriedOut() {
         commit = Optional.empty();
-        released = Optional.empty();
     }
 
     /** Lets the next writer in, and leaves it whatever is unfinished. */
@@ -208,11 +181,11 @@ final class Journal implements AutoCloseable {
         // An interrupted thread can send no request, and the next worker would have to wait for the lease.
         boolean interrupted = Thread.interrupted();
         try {
-            if (commit.isPresent() || released.isPresent()) {
-                rewrite("");
+            if (commit.isPresent()) {
+                put(Part.ABANDONED, writer);
             } else {
-                requireHeld();
-                files.delete(file);
+                files.delete(Part.TURN.of(root, writer));
+                files.delete(leftovers);
             }
         } catch (FlowCutException e) {
             LOG.info("the journal expires by itself: {}", e.getMessage());

@@ -30,7 +30,6 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,9 +94,9 @@ public final class Output {
      */
     public static Storage openStorage(FlowCutConfig config, String out) {
         Path folder = Location.of(out).path().orElse(null);
-        Stream<String> signs = Stream.of(OutputNames.SUMMARY, OutputNames.PUBLISHING);
         if (folder != null
-                && signs.map(folder::resolve).noneMatch(Files::isRegularFile)
+                && !Files.isRegularFile(folder.resolve(OutputNames.SUMMARY))
+                && !Journal.isIn(DiskFiles.FAST, Location.of(folder))
                 && !StoredOutput.isOutdated(DiskFiles.FAST, Location.of(folder))) {
             throw FlowCutException.badInput(out, "no run.json there; expected the output folder of flowcut label");
         }
@@ -161,19 +160,19 @@ public final class Output {
      * @throws FolderInUse when another writer is still at work at the end of the patience
      */
     public OutputWriter write(Duration patience) {
-        return write(patience, /* owner= */ false, StepProgress.UNSHOWN);
+        return write(patience, StepProgress.UNSHOWN);
     }
 
     /** Waits for the turn of the job that owns the folder. Every other writer needs it only for one commit. */
     OutputWriter writeAsOwner(StepProgress progress) {
-        return write(ChronoUnit.FOREVER.getDuration(), /* owner= */ true, progress);
+        return write(ChronoUnit.FOREVER.getDuration(), progress);
     }
 
-    private OutputWriter write(Duration patience, boolean owner, StepProgress progress) {
+    private OutputWriter write(Duration patience, StepProgress progress) {
         return FolderInUse.waitingFor(patience, () -> {
             FolderLock lock = new FolderLock(root, localFolder());
             try {
-                return OutputWriter.begin(this, owner, progress, lock::close);
+                return OutputWriter.begin(this, progress, lock::close);
             } catch (RuntimeException | Error e) {
                 lock.close();
                 throw e;
@@ -193,8 +192,7 @@ public final class Output {
         boolean whole = files.isFile(root.resolve(OutputNames.SUMMARY))
                 || !files.isFile(new PackedFolder(files, root).labelFile());
         try {
-            write(whole ? Duration.ZERO : PATIENCE, /* owner= */ false, progress)
-                    .close();
+            write(whole ? Duration.ZERO : PATIENCE, progress).close();
         } catch (FolderInUse e) {
             LOG.debug("the writer is alive", e);
         } catch (FlowCutException e) {
@@ -226,7 +224,7 @@ public final class Output {
      */
     public void discard(Location staging) {
         if (storage.files().isFolder(staging)) {
-            try (OutputWriter writer = write(Duration.ZERO, /* owner= */ true, StepProgress.UNSHOWN)) {
+            try (OutputWriter writer = write(Duration.ZERO)) {
                 writer.moveRoot();
                 writer.discard(staging);
             }

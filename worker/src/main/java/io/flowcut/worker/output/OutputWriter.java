@@ -52,13 +52,9 @@ public final class OutputWriter implements AutoCloseable {
         roots = new GcRoots(output.storage().artifacts());
     }
 
-    /**
-     * Begins the turn of a caller that holds the lock of the folder, and finishes what a dead writer has left.
-     *
-     * @param owner whether the caller is the job that owns the folder
-     */
-    static OutputWriter begin(Output output, boolean owner, StepProgress progress, Runnable unlock) {
-        Journal journal = new Journal(output.storage().files(), output.root(), nameOfLock(output), owner);
+    /** Begins the turn of a caller that holds the lock of the folder, and finishes what a dead writer has left. */
+    static OutputWriter begin(Output output, StepProgress progress, Runnable unlock) {
+        Journal journal = Journal.take(output.storage().files(), output.root(), nameOfLock(output));
         OutputWriter writer = new OutputWriter(output, journal, progress, unlock);
         try {
             writer.recover();
@@ -77,24 +73,9 @@ public final class OutputWriter implements AutoCloseable {
     }
 
     private void recover() {
-        if (journal.commit().isPresent() || journal.released().isPresent()) {
+        journal.commit().ifPresent(commit -> {
             new PackedFolder(files, root).tidy();
-        }
-        journal.commit().ifPresent(commit -> carryOut(commit, this::moveRoot));
-        journal.released().ifPresent(labels -> {
-            try {
-                // Nobody has seen which labels it removes, and the next job replaces its run.json.
-                new Publication(this, labels)
-                        .finishReleased().stream()
-                                .flatMap(summary -> summary.otherWarnings().stream())
-                                .forEach(warning -> LOG.warn("{}: of a killed job: {}", root, warning));
-                journal.carriedOut();
-            } catch (FlowCutException e) {
-                if (journal.commit().isPresent()) {
-                    throw e;
-                }
-                LOG.warn("{}: the labels of a killed job cannot be put in their place: {}", root, e.getMessage());
-            }
+            carryOut(commit, this::moveRoot);
         });
     }
 

@@ -65,7 +65,7 @@ public final class Publication {
     private final StagedLabels labels;
     private final DatasetRequest request;
 
-    Publication(OutputWriter writer, StagedLabels labels) {
+    private Publication(OutputWriter writer, StagedLabels labels) {
         this.writer = writer;
         this.labels = labels;
         output = writer.output();
@@ -148,19 +148,6 @@ public final class Publication {
         Instant published = Instant.parse(startedAt);
         return published.equals(started)
                 || (published.isAfter(started) && digest.equals(job.result().digest()));
-    }
-
-    /** Finishes by the journal of release 0.7.0, whose files may be moved in part. The result is empty where its job had not changed anything yet. */
-    Optional<OutputSummary> finishReleased() {
-        OutputSnapshot base = writer.snapshot();
-        if (StoredSummary.find(files, root)
-                .filter(run -> !run.digests().dataset().equals(labels.result().digest()))
-                .isPresent()) {
-            return Optional.empty();
-        }
-        OutputManifest manifest = manifestInStore(labels.result())
-                .orElseThrow(() -> FlowCutException.lost(root, "the store does not know the labels of the job", null));
-        return Optional.of(publish(base, staging(), labels.result(), manifest));
     }
 
     private OutputSummary publish(OutputSnapshot base, Staging staging, DatasetResult result, OutputManifest manifest) {

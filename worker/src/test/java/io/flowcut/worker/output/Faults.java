@@ -61,7 +61,7 @@ final class Faults {
     }
 
     private synchronized int next(String method) {
-        if (onlyWrites && !method.matches("commit|move|replaceFolder|delete|deleteAll|writeIfUnchanged")) {
+        if (onlyWrites && !method.matches("commit|move|replaceFolder|delete|deleteAll")) {
             return kind == Kind.KILLED && calls >= failing ? 1 : -1;
         }
         return next();
@@ -75,7 +75,7 @@ final class Faults {
     private <T> T around(Class<T> type, T real) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    if (method.isDefault() && !method.getName().matches("tidy|statFile|writeIfUnchanged")) {
+                    if (method.isDefault() && !method.getName().matches("tidy|statFile")) {
                         return InvocationHandler.invokeDefault(proxy, method, arguments);
                     }
                     int call =

@@ -27,8 +27,6 @@ import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -122,7 +120,7 @@ class OutputSequencesTest {
         private final Path here;
         private final Path inbox;
         private final Location out;
-        private final Path journal;
+        private final Path outOnDisk;
         private final Faults faults = new Faults().countingWrites();
 
         /** The first one meets the faults. They are two machines, and change their roles. */
@@ -150,9 +148,7 @@ class OutputSequencesTest {
             out = server.isPresent()
                     ? Location.of("s3://" + S3Server.BUCKET + "/out-" + seed)
                     : Location.of(here.resolve("out"));
-            journal = server.map(s3 -> s3.file("out-" + seed))
-                    .orElse(here.resolve("out"))
-                    .resolve(OutputNames.PUBLISHING);
+            outOnDisk = server.map(s3 -> s3.file("out-" + seed)).orElse(here.resolve("out"));
             for (String machine : List.of("a", "b")) {
                 Path scratch = here.resolve(machine).resolve("scratch");
                 FlowCutConfig config = FlowCutConfig.DEFAULT
@@ -361,12 +357,7 @@ class OutputSequencesTest {
             boolean killed = faults.end() && fault < 2;
             if (killed) {
                 log.add("killed at write " + write);
-                if (Files.exists(journal)) {
-                    Files.setLastModifiedTime(
-                            journal,
-                            FileTime.from(
-                                    Instant.now().minus(Claim.PROCESS_LEASE).minusSeconds(2)));
-                }
+                JournalTest.expire(outOnDisk);
             } else if (thrown != null) {
                 throw new AssertionError(thrown);
             }
@@ -427,7 +418,7 @@ class OutputSequencesTest {
             for (ArtifactRef outcomes : snapshot.manifest().orElseThrow().references()) {
                 new Outcomes(store).labelled(outcomes).forEach(video -> store.verify(video.tracks()));
             }
-            assertThat(journal).doesNotExist();
+            assertThat(Journal.isIn(DiskFiles.FAST, Location.of(outOnDisk))).isFalse();
         }
 
         /** The class of the one track of each video. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Garbage;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -16,7 +15,6 @@ import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.activities.output.Outcomes;
-import io.flowcut.activities.output.StagedOutput;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -28,7 +26,6 @@ import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What writers of one output do to each other, and what they make of the leavings of release 0.7.0. */
+/** What writers of one output do to each other, and what they make of what earlier releases have left. */
 class OutputWritersTest {
     @TempDir
     Path folder;
@@ -219,7 +216,7 @@ class OutputWritersTest {
             });
 
             assertThat(ids(machines.get(0))).containsExactly("v7", "new");
-            assertThat(server.keys("out")).noneMatch(key -> key.contains("staging") || key.endsWith("publishing.json"));
+            assertThat(server.keys("out")).noneMatch(key -> key.contains("staging") || key.contains("journal-"));
         }
     }
 
@@ -286,29 +283,37 @@ class OutputWritersTest {
     }
 
     @Test
-    void aJobThatTheLastReleaseLeftHalfPublishedIsFinishedByTheNextReader() throws IOException {
+    void aCommitThatTheLastReleaseLeftHalfDoneIsFinishedOnceItsJournalHasExpired() throws IOException {
         UnlabelledVideos jobs = onADisk();
         jobs.append(give("a", 1));
-        StagedLabels labels = jobs.stage(give("b", 2), true);
-        Location staging = Location.of(labels.opened().request().output());
         Path out = folder.resolve("out");
-        StagedOutput.find(DiskFiles.FAST, staging)
-                .orElseThrow()
-                .manifest()
-                .write(jobs.storage().artifacts());
-        DiskFiles.FAST.delete(staging.resolve("assembly.json"));
-        Files.write(out.resolve(OutputNames.PUBLISHING), Json.line(labels));
-        Files.delete(out.resolve(OutputNames.SUMMARY));
-        Files.move(staging.path().orElseThrow().resolve("masks/b"), out.resolve("masks/b"));
-        Files.move(
-                staging.path().orElseThrow().resolve(OutputNames.SEGMENTS),
-                out.resolve(OutputNames.SEGMENTS),
-                StandardCopyOption.REPLACE_EXISTING);
+        Path staged = Files.createDirectories(out.resolve(OutputNames.STAGING).resolve("x"));
+        Files.move(out.resolve(OutputNames.SUMMARY), staged.resolve(OutputNames.SUMMARY));
+        Files.writeString(out.resolve(OutputNames.PUBLISHING), """
+                {"opened": "then", "lock": "0123", "renewed": "then", "released": null,
+                 "commit": {"staging": "x", "masks": [], "outdatedMasks": [], "ownFiles": {}}}""");
+        assertThatThrownBy(jobs::commitEdits).isInstanceOf(FolderInUse.class);
 
+        JournalTest.expire(out);
         jobs.output().settle(done -> {});
 
-        assertThat(ids(jobs)).containsExactly("a", "b");
-        assertThat(DatasetFinder.open(out).videos()).hasSize(2);
+        assertThat(ids(jobs)).containsExactly("a");
+        assertThat(out.resolve(OutputNames.PUBLISHING)).doesNotExist();
+    }
+
+    @Test
+    void theJournalOfAnOlderJobStopsWritersOnlyWhileTheLabelsAreHalfMoved() throws IOException {
+        UnlabelledVideos jobs = onADisk();
+        jobs.append(give("a", 1));
+        Path out = folder.resolve("out");
+        Files.write(out.resolve(OutputNames.PUBLISHING), Json.line(jobs.stage(give("b", 2), true)));
+        Path summary = Files.move(out.resolve(OutputNames.SUMMARY), folder.resolve("aside"));
+        assertThatThrownBy(jobs::commitEdits).hasMessageContaining("with release 0.8.0");
+
+        Files.move(summary, out.resolve(OutputNames.SUMMARY));
+        jobs.commitEdits();
+
+        assertThat(ids(jobs)).containsExactly("a");
         assertThat(out.resolve(OutputNames.PUBLISHING)).doesNotExist();
     }
 

@@ -96,7 +96,7 @@ class ReviewBesideRunsTest {
                             .at("/config/crf/enabled")
                             .asText())
                     .isEqualTo("false");
-            assertThat(s3.keys("out")).noneMatch(key -> key.contains("staging") || key.endsWith("publishing.json"));
+            assertThat(s3.keys("out")).noneMatch(key -> key.contains("staging") || key.contains("journal-"));
         }
     }
 

@@ -86,7 +86,7 @@ class ReviewServerTest {
         assertThat(Files.readAllBytes(out.resolve("masks/" + SECOND + "/00000.png")))
                 .isNotEqualTo(mask);
         assertThat(out.resolve("segments.json")).content().contains("\"car\"");
-        assertThat(out.resolve(OutputNames.PUBLISHING)).doesNotExist();
+        assertThat(out.resolve(OutputNames.OWN)).isDirectoryNotContaining("glob:**/journal-*");
 
         // CVAT goes on from there.
         String zip = folder.resolve("tracks.zip").toString();

@@ -87,11 +87,6 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
     }
 
     @Override
-    public boolean writeIfUnchanged(Location file, Optional<Entry> seen, byte[] content) {
-        return of(file).writeIfUnchanged(file, seen, content);
-    }
-
-    @Override
     public void copy(Location from, Location to) {
         if (from.path().isPresent() == to.path().isPresent()) {
             of(from).copy(from, to);

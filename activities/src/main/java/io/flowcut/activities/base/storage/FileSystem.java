@@ -113,21 +113,6 @@ public interface FileSystem {
         }
     }
 
-    /**
-     * Writes a small file unless it has changed since the caller has just looked at it. That is one step in an S3 service with conditional writes. On a
-     * disk, callers have to exclude each other by a lock, and an S3 service without conditional writes always writes.
-     *
-     * @param seen empty where there was no such file
-     * @return false where it has changed. A request that was repeated may have changed it itself
-     */
-    default boolean writeIfUnchanged(Location file, Optional<Entry> seen, byte[] content) {
-        boolean unchanged = statFile(file).equals(seen);
-        if (unchanged) {
-            write(file, out -> out.write(content));
-        }
-        return unchanged;
-    }
-
     /** Copies a file, in place of one that may be there. */
     default void copy(Location from, Location to) {
         try (InputStream in = open(from).orElseThrow(() -> FlowCutException.storage(from, "missing", null))) {

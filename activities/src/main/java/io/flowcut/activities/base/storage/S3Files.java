@@ -302,23 +302,6 @@ final class S3Files implements FileSystem {
     }
 
     @Override
-    public boolean writeIfUnchanged(Location file, Optional<Entry> seen, byte[] content) {
-        try (S3Upload upload = new S3Upload(connection, file)) {
-            DiskFiles.at(file, () -> upload.stream().write(content));
-            S3Upload.Answer answer = upload.commitIf(seen.map(entry -> Objects.toString(entry.stamp(), "")));
-            // Some services refuse every ETag, even the one that they have just given.
-            boolean unsupported = answer == S3Upload.Answer.UNSUPPORTED
-                    || (answer == S3Upload.Answer.CHANGED
-                            && seen.isPresent()
-                            && object(file).equals(seen));
-            if (unsupported) {
-                upload.commit();
-            }
-            return unsupported || answer == S3Upload.Answer.WRITTEN;
-        }
-    }
-
-    @Override
     public void copy(Location from, Location to) {
         copy(object(from).orElseThrow(() -> FlowCutException.storage(from, "missing", null)), to);
     }

@@ -16,15 +16,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -73,7 +70,7 @@ final class S3Upload implements FileSystem.Draft {
             out.flush();
             long size = content.size();
             if (size <= connection.sizes().oneCall()) {
-                sendWhole(size, request -> {});
+                sendWhole(size);
             } else {
                 new S3Parts(connection, file).make(mediaType(), size, this::send);
             }
@@ -84,46 +81,8 @@ final class S3Upload implements FileSystem.Draft {
         }
     }
 
-    /** What a service answers to a conditional write. */
-    enum Answer {
-        WRITTEN,
-        CHANGED,
-        /** Another write of the object was under way. */
-        CONFLICT,
-        UNSUPPORTED
-    }
-
-    /**
-     * Sends a small object on a condition.
-     *
-     * @param etag what the object must have now; empty where there must be no object
-     */
-    Answer commitIf(Optional<String> etag) {
-        if (etag.filter(String::isEmpty).isPresent()) {
-            return Answer.UNSUPPORTED;
-        }
-        try {
-            out.flush();
-            sendWhole(
-                    content.size(), request -> etag.ifPresentOrElse(request::ifMatch, () -> request.ifNoneMatch("*")));
-            return Answer.WRITTEN;
-        } catch (IOException e) {
-            throw DiskErrors.failure(folder, e);
-        } catch (S3Exception e) {
-            return switch (e.statusCode()) {
-                case 404, 412 -> Answer.CHANGED;
-                case 409 -> Answer.CONFLICT;
-                case 400, 501 -> Answer.UNSUPPORTED;
-                default -> throw S3Connection.failure(file, e);
-            };
-        } catch (SdkException e) {
-            throw S3Connection.failure(file, e);
-        }
-    }
-
-    private void sendWhole(long size, Consumer<PutObjectRequest.Builder> condition) {
+    private void sendWhole(long size) {
         PutObjectRequest request = PutObjectRequest.builder()
-                .applyMutation(condition)
                 .bucket(file.bucket())
                 .key(file.key())
                 .contentType(mediaType())

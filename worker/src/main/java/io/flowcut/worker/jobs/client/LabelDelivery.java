@@ -17,6 +17,7 @@ import io.flowcut.worker.jobs.temporal.Executions;
 import io.flowcut.worker.jobs.temporal.JobHistory;
 import io.flowcut.worker.jobs.tracking.RunUpdater;
 import io.flowcut.worker.output.JobKind;
+import io.flowcut.worker.output.Journal;
 import io.flowcut.worker.output.LabelsAtRisk;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.Publication;
@@ -48,8 +49,7 @@ record LabelDelivery(
         StagedLabels labels = new JobHistory(service.client(), run()).labels();
         Location written = Location.of(labels.opened().output());
         Location wanted = copy.map(Output::root).orElse(written);
-        if (!files.isFile(wanted.resolve(OutputNames.SUMMARY))
-                && files.isFile(wanted.resolve(OutputNames.PUBLISHING))) {
+        if (!files.isFile(wanted.resolve(OutputNames.SUMMARY)) && Journal.isIn(files, wanted)) {
             // Another writer is replacing the labels, or was killed while it did.
             Output.openStorage(config, wanted.toString()).close();
         }

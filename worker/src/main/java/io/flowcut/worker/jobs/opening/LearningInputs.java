@@ -21,6 +21,7 @@ import io.flowcut.activities.video.input.UnusedInputs;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.jobs.inputs.Preparation;
+import io.flowcut.worker.output.Journal;
 import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.api.LabelRequest;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -183,8 +184,7 @@ final class LearningInputs {
         new Output(worker, folder.toString(), storage)
                 .settle(labels.preparation().progress());
         boolean found = StoredSummary.find(files, folder).isPresent();
-        if (!found
-                && (files.isFile(folder.resolve(OutputNames.PUBLISHING)) || StoredOutput.isOutdated(files, folder))) {
+        if (!found && (Journal.isIn(files, folder) || StoredOutput.isOutdated(files, folder))) {
             // This is tried again, since run.json is gone only while a commit is carried out.
             throw FlowCutException.storage(
                     folder, "its labels are being written; if a review was killed, start it again", null);
