@@ -1,7 +1,8 @@
 """Runs a detector in Python for FlowCut, which starts this file and talks to it through standard input and output.
 
 Each request and each answer is one line of JSON. The first request names the model. Each later one is followed by the
-pixels of a batch of images. It needs only NumPy, and runs on Python 3.9 or newer.
+pixels of a batch of images. While the model works on one batch, other threads read the next batch and encode the
+results of the previous one. It needs only NumPy, and runs on Python 3.9 or newer.
 """
 
 from __future__ import annotations
@@ -15,14 +16,17 @@ import importlib.util
 import json
 import os
 import platform
+import queue
 import select
 import shutil
 import signal
 import sys
 import sysconfig
+import threading
 import traceback
 import types
 from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, BinaryIO, NoReturn
 
@@ -30,6 +34,9 @@ from flowcut_results import Batch, ContractError
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
+
+    # An answer, or a function that makes it.
+    Answer = dict[str, Any] | Callable[[], dict[str, Any]]
 
 # FlowCut skips what comes before this line, such as the output of a wrapper script.
 GREETING = b"\nflowcut-host\n"
@@ -142,7 +149,8 @@ class Model:
         known = [f"{name} {version}" for name, version in versions.items() if version]
         return ", ".join([f"Python {platform.python_version()}", *known])
 
-    def detect(self, images: NDArray[Any]) -> dict[str, Any]:
+    def detect(self, images: list[NDArray[Any]]) -> Callable[[], dict[str, Any]]:
+        """Runs the model, and returns what makes the answer."""
         assert self.function is not None
         results = self.function(list(images))
         if isinstance(results, types.GeneratorType):
@@ -151,8 +159,10 @@ class Model:
             raise ContractError(f"the function must return a list of results, but returns {type(results).__name__}")
         if len(results) != len(images):
             raise ContractError(f"the function returns {len(results)} results for {len(images)} images")
-        encoded = Batch(images.shape[1:3], self.classes, self.floor).encode(results)
-        return {**encoded, "files": self.outside.inputs()}
+        batch = Batch(images[0].shape[:2], self.classes, self.floor)
+        batch.take(results)
+        files = self.outside.inputs()
+        return lambda: {**batch.encode(), "files": files}
 
     def describe(self, error: BaseException) -> str:
         """One line with the last place in the model's own code that an error has passed."""
@@ -213,24 +223,41 @@ def package_version(name: str) -> str:
         return str(module.get("__version__", "")) if "-packages" in str(module.get("__file__")) else ""
 
 
-def read_images(request: dict[str, int], requests: Any) -> NDArray[Any]:
+def read_batches(requests: Any, batches: queue.SimpleQueue[list[NDArray[Any]]]) -> None:
+    """An empty batch says that no more will come. FlowCut sends at most one batch ahead, which bounds the memory."""
     import numpy as np
 
-    images = np.empty((request["count"], request["height"], request["width"], 3), dtype=np.uint8)
-    if requests.readinto(images.reshape(-1)) != images.size:
-        raise EOFError("FlowCut has stopped in the middle of a batch")
-    return images
-
-
-def answer(answers: BinaryIO, model: Model, work: Callable[..., dict[str, Any]], *arguments: object) -> None:
     try:
-        content = work(*arguments)
+        while line := requests.readline():
+            request = json.loads(line)
+            images = [np.empty((request["height"], request["width"], 3), np.uint8) for _ in range(request["count"])]
+            if any(requests.readinto(image.reshape(-1)) != image.size for image in images):
+                raise EOFError("FlowCut has stopped in the middle of a batch")
+            batches.put(images)
+    finally:
+        batches.put([])
+
+
+def attempt(model: Model, work: Callable[..., Answer], *arguments: object) -> Answer:
+    try:
+        return work(*arguments)
     except (Exception, SystemExit) as error:
         traceback.print_exc()
-        content = {"error": model.describe(error), "image": error.image if isinstance(error, ContractError) else None}
+        return {"error": model.describe(error), "image": error.image if isinstance(error, ContractError) else None}
+
+
+def send(answers: BinaryIO, model: Model, answer: Answer) -> None:
+    content = attempt(model, answer) if callable(answer) else answer
     sys.stdout.flush()
     answers.write(json.dumps(content).encode() + b"\n")
     answers.flush()
+
+
+def end_if_failed(sent: Future[None]) -> None:
+    """FlowCut would otherwise wait for the missing answer until its timeout."""
+    if error := sent.exception():
+        print(f"the answer cannot be sent: {error!r}", file=sys.stderr)
+        os._exit(1)
 
 
 def serve() -> None:
@@ -248,9 +275,12 @@ def serve() -> None:
     answers.flush()
     first = json.loads(requests.readline())
     model = Model(first)
-    answer(answers, model, model.load, first["device"], first["words"])
-    while line := requests.readline():
-        answer(answers, model, model.detect, read_images(json.loads(line), requests))
+    send(answers, model, attempt(model, model.load, first["device"], first["words"]))
+    batches: queue.SimpleQueue[list[NDArray[Any]]] = queue.SimpleQueue()
+    threading.Thread(target=read_batches, args=(requests, batches), daemon=True).start()
+    with ThreadPoolExecutor(1) as sender:
+        while images := batches.get():
+            sender.submit(send, answers, model, attempt(model, model.detect, images)).add_done_callback(end_if_failed)
 
 
 def end_orphans() -> None:

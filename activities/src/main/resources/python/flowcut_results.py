@@ -33,7 +33,11 @@ class ContractError(Exception):
 
 
 class Batch:
-    """The results for some images of one size."""
+    """The results for some images of one size.
+
+    A model may reuse its arrays, so `take` copies what is needed before its next call. The slower `encode` runs beside
+    that call.
+    """
 
     def __init__(self, size: tuple[int, ...], classes: list[str], floor: float) -> None:
         self.size = size
@@ -41,23 +45,27 @@ class Batch:
         self.floor = floor
         # These hold no values of a result, so that FlowCut can show each of them once.
         self.warnings: set[str] = set()
-        self.image = 0
+        self.results: list[dict[str, Any]] = []
         self.compared_masks = 0
         self.misplaced_in: list[int] = []
 
-    def encode(self, results: Sequence[object]) -> dict[str, Any]:
-        encoded = []
-        try:
-            for index, result in enumerate(results):
-                self.image = index
-                encoded.append(self.encode_result(result))
-            self.check_placement()
-        except ContractError as error:
-            error.image = self.image
-            raise
-        return {"results": encoded, "warnings": sorted(self.warnings)}
+    def take(self, results: Sequence[object]) -> None:
+        for index, result in enumerate(results):
+            try:
+                self.results.append(self.take_result(result))
+            except ContractError as error:
+                error.image = index
+                raise
 
-    def encode_result(self, result: object) -> dict[str, Any]:
+    def encode(self) -> dict[str, Any]:
+        for index, result in enumerate(self.results):
+            for found in result["objects"]:
+                bits = found.pop("bits")
+                found["runs"] = [] if bits is None else self.encode_mask(index, bits, found["box"], found["score"])
+        self.check_placement()
+        return {"results": self.results, "warnings": sorted(self.warnings)}
+
+    def take_result(self, result: object) -> dict[str, Any]:
         """Keeps the objects whose confidence reaches the floor."""
         boxes = numbers(result, "xyxy", (-1, 4)).tolist()
         scores = numbers(result, "confidence", (len(boxes),)).tolist()
@@ -75,13 +83,13 @@ class Batch:
                 continue
             try:
                 class_id = self.check_class(ids[index], names[index])
-                runs = self.encode_shape(box, None if masks is None else masks[index], score)
+                bits = self.take_shape(box, None if masks is None else masks[index], score)
             except ContractError as error:
                 if score >= WEAK:
                     raise
                 self.warnings.add(f"weak detections with a faulty {str(error).split()[0]} are left out")
                 continue
-            objects.append({"box": box, "score": score, "classId": class_id, "runs": runs})
+            objects.append({"box": box, "score": score, "classId": class_id, "bits": bits})
         return {"masks": masks is not None, "objects": objects}
 
     def check_class(self, class_id: float, name: str) -> int:
@@ -100,27 +108,31 @@ class Batch:
             )
         return int(class_id)
 
-    def encode_shape(self, box: list[float], given_mask: object, score: float) -> list[int]:
-        """The run lengths of the mask, or none for a box."""
+    def take_shape(self, box: list[float], given_mask: object, score: float) -> NDArray[Any] | None:
+        """The mask with a bit for each pixel, or None for a box."""
+        import numpy as np
+
         if not all(map(math.isfinite, box)):
             raise ContractError(f"xyxy has a value that is not finite: {box}; does half precision overflow?")
         left, top, right, bottom = box
         if right < left or bottom < top:
             raise ContractError(f"xyxy must be left, top, right and bottom, but is {box}; is it x, y, width, height?")
-        in_fractions = left < right < 1.5 and top < bottom < 1.5 and min(left, top) > -0.5
         if given_mask is None:
-            if in_fractions:
+            if is_in_fractions(box):
                 raise ContractError(f"xyxy must be in pixels, but is {box}; multiply it by the width and the height")
             if score >= CONFIDENT and (left >= self.size[1] or top >= self.size[0]):
                 self.warnings.add("xyxy has boxes outside the image; are they in pixels of the network's input?")
-            return []
-        mask = self.binary(given_mask)
+            return None
+        return np.packbits(self.binary(given_mask), axis=1)
+
+    def encode_mask(self, image: int, bits: NDArray[Any], box: list[float], score: float) -> list[int]:
+        mask = CroppedMask(bits, self.size)
         # FlowCut takes the box from the mask, so the model's own box only serves as a check.
-        if score >= CONFIDENT and not in_fractions:
+        if score >= CONFIDENT and not is_in_fractions(box):
             self.compared_masks += 1
-            if is_misplaced(mask, box):
-                self.misplaced_in.append(self.image)
-        return run_lengths(mask)
+            if mask.is_outside(box):
+                self.misplaced_in.append(image)
+        return mask.run_lengths()
 
     def binary(self, given: object) -> NDArray[Any]:
         import numpy as np
@@ -147,9 +159,48 @@ class Batch:
             " or is xyxy not left, top, right and bottom in pixels of the image?"
         )
         if len(self.misplaced_in) >= MISPLACED_MASKS:
-            self.image = self.misplaced_in[0]
-            raise ContractError(message)
+            error = ContractError(message)
+            error.image = self.misplaced_in[0]
+            raise error
         self.warnings.add(message)
+
+
+class CroppedMask:
+    """The part of a mask that holds its pixels."""
+
+    def __init__(self, bits: NDArray[Any], size: tuple[int, ...]) -> None:
+        import numpy as np
+
+        self.size = size
+        rows = np.flatnonzero(bits.max(axis=1))
+        self.top = int(rows[0]) if rows.size else 0
+        band = bits[self.top : rows[-1] + 1 if rows.size else 1]
+        columns = np.flatnonzero(band.max(axis=0))
+        first, last = (int(columns[0]), int(columns[-1])) if columns.size else (0, 0)
+        self.left = 8 * first
+        self.pixels = np.unpackbits(band[:, first : last + 1], axis=1).view(bool)
+
+    def is_outside(self, box: list[float]) -> bool:
+        import numpy as np
+
+        corner = (self.left, self.top)
+        left, top = (max(0, math.floor(box[axis]) - MARGIN - corner[axis]) for axis in (0, 1))
+        right, bottom = (max(0, math.ceil(box[2 + axis]) + MARGIN - corner[axis]) for axis in (0, 1))
+        inside = np.count_nonzero(self.pixels[top:bottom, left:right])
+        return bool(inside < (1 - OUTSIDE_SHARE) * np.count_nonzero(self.pixels))
+
+    def run_lengths(self) -> list[int]:
+        """COCO's form, which counts down the columns. Transposing the mask would take longer than all the rest."""
+        import numpy as np
+
+        height, width = self.size
+        crop = self.pixels
+        edges = np.empty((crop.shape[0] + 1, crop.shape[1]), dtype=bool)
+        edges[0], edges[-1] = crop[0], crop[-1]
+        np.not_equal(crop[1:], crop[:-1], out=edges[1:-1])
+        y, x = np.divmod(np.flatnonzero(edges), crop.shape[1])
+        changes = np.sort((x + self.left) * height + y + self.top)
+        return np.diff(changes, prepend=0, append=height * width).tolist()
 
 
 def check_confidence(score: float) -> None:
@@ -159,12 +210,9 @@ def check_confidence(score: float) -> None:
         raise ContractError(f"confidence must be from 0 to 1, but is {score:g}; is it in percent, or a logit?")
 
 
-def is_misplaced(mask: NDArray[Any], box: list[float]) -> bool:
-    import numpy as np
-
-    left, top = (max(0, math.floor(edge) - MARGIN) for edge in box[:2])
-    right, bottom = (max(0, math.ceil(edge) + MARGIN) for edge in box[2:])
-    return bool(np.count_nonzero(mask[top:bottom, left:right]) < (1 - OUTSIDE_SHARE) * np.count_nonzero(mask))
+def is_in_fractions(box: list[float]) -> bool:
+    left, top, right, bottom = box
+    return left < right < 1.5 and top < bottom < 1.5 and min(left, top) > -0.5
 
 
 def class_names(result: object, count: int) -> list[str]:
@@ -217,22 +265,3 @@ def numbers(result: object, name: str, shape: tuple[int, ...]) -> NDArray[Any]:
     if array.ndim == 0 or array.shape[1:] != shape[1:] or shape[0] not in (-1, len(array)):
         raise ContractError(f"{name} has the shape {array.shape}, but must have {str(shape).replace('-1', 'N')}")
     return array
-
-
-def run_lengths(mask: NDArray[Any]) -> list[int]:
-    """A mask in COCO's form, which counts down the columns. Transposing it would take longer than all the rest."""
-    import numpy as np
-
-    height, width = mask.shape
-    rows = np.flatnonzero(mask.any(axis=1))
-    if rows.size == 0:
-        return [height * width]
-    band = mask[rows[0] : rows[-1] + 1]
-    columns = np.flatnonzero(band.any(axis=0))
-    crop = band[:, columns[0] : columns[-1] + 1]
-    edges = np.empty((crop.shape[0] + 1, crop.shape[1]), dtype=bool)
-    edges[0], edges[-1] = crop[0], crop[-1]
-    np.not_equal(crop[1:], crop[:-1], out=edges[1:-1])
-    y, x = np.divmod(np.flatnonzero(edges), crop.shape[1])
-    changes = np.sort((x + columns[0]) * height + y + rows[0])
-    return np.diff(changes, prepend=0, append=height * width).tolist()

@@ -44,6 +44,21 @@ public record RgbImage(int width, int height, byte[] pixels) {
         return new RgbImage(box.width(), box.height(), box.cut(pixels, width, 3));
     }
 
+    /** Every so many rows and columns of a box. */
+    public RgbImage sample(Box box, int step) {
+        int columns = (box.width() + step - 1) / step;
+        int rows = (box.height() + step - 1) / step;
+        byte[] sampled = new byte[3 * columns * rows];
+        for (int y = box.top(), to = 0; y < box.bottom(); y += step) {
+            for (int column = 0, from = 3 * (y * width + box.left()); column < columns; column++, from += 3 * step) {
+                sampled[to++] = pixels[from];
+                sampled[to++] = pixels[from + 1];
+                sampled[to++] = pixels[from + 2];
+            }
+        }
+        return new RgbImage(columns, rows, sampled);
+    }
+
     /** The image at another size; itself at its own. */
     public RgbImage resized(int newWidth, int newHeight) {
         return newWidth == width && newHeight == height

@@ -19,6 +19,7 @@ import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.FlowConfig;
@@ -166,6 +167,13 @@ public record Planner(PipelineConfig config, List<Proposer> proposers, Optional<
         proposers.forEach(proposer -> stages.addAll(0, proposer.stages()));
         sam.flatMap(SamStages::firstMasks).ifPresent(stages::add);
         return stages;
+    }
+
+    /** How a video with so many frames to work on is cut into chunks. */
+    public ChunkConfig chunks(int frames) {
+        return !hasFlow() && proposers.stream().allMatch(Proposer::storesCheckpoints)
+                ? config.chunk().lengthened(frames)
+                : config.chunk();
     }
 
     boolean hasShots() {

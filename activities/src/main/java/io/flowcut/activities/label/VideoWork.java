@@ -13,6 +13,7 @@ import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.ModelUse;
 import io.flowcut.workflows.video.StepStats;
@@ -21,6 +22,7 @@ import io.flowcut.workflows.video.VideoPlan;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -75,7 +77,9 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
                         ? taking.alone().of(keys, host, progress).stream()
                         : Stream.empty())
                 .findFirst()
-                .orElse(keys.config());
+                .orElseGet(() -> Settings.with(
+                        keys.config(),
+                        Map.of("chunk", planner.chunks(keys.video().frames()))));
     }
 
     /** The shots that a proposer has chosen, in frames of the view; empty for one that works in all. */

@@ -44,6 +44,12 @@ public record BoxedMask(Box box, BinaryMask inside) {
     }
 
     public double iou(BoxedMask other) {
+        int shared = intersection(other);
+        return shared == 0 ? 0 : (double) shared / (inside.area() + other.inside.area() - shared);
+    }
+
+    /** The number of pixels that both have. */
+    public int intersection(BoxedMask other) {
         Box both = box.within(other.box);
         int shared = 0;
         for (int y = both.top(); y < both.bottom(); y++) {
@@ -51,7 +57,7 @@ public record BoxedMask(Box box, BinaryMask inside) {
             int theirs = (y - other.box.top()) * other.box.width() + both.left() - other.box.left();
             shared += common(inside.pixels(), own, other.inside.pixels(), theirs, both.width());
         }
-        return shared == 0 ? 0 : (double) shared / (inside.area() + other.inside.area() - shared);
+        return shared;
     }
 
     private static int common(byte[] one, int inOne, byte[] other, int inOther, int length) {

@@ -45,9 +45,14 @@ public final class Appearance {
     }
 
     public static Embedding of(RgbImage image, BoxedMask mask) {
+        return of(image, mask, SAMPLES);
+    }
+
+    /** @param samples the most pixels that are looked at */
+    public static Embedding of(RgbImage image, BoxedMask mask, double samples) {
         Box box = mask.box();
-        int step = (int) Math.ceil(Math.sqrt(mask.inside().area() / SAMPLES));
-        RgbImage sample = sample(image, box, step);
+        int step = (int) Math.ceil(Math.sqrt(mask.inside().area() / samples));
+        RgbImage sample = image.sample(box, step);
         byte[] lab = ColourMeter.lab(sample, new Box(0, 0, sample.width(), sample.height()));
         double[][] stripes = new double[STRIPES][BINS];
         for (int y = 0, at = 0; y < box.height(); y += step) {
@@ -69,19 +74,6 @@ public final class Appearance {
             }
         }
         return Embedding.of(roots);
-    }
-
-    /** Every so many rows and columns of a box. */
-    private static RgbImage sample(RgbImage image, Box box, int step) {
-        int width = (box.width() + step - 1) / step;
-        int height = (box.height() + step - 1) / step;
-        byte[] pixels = new byte[3 * width * height];
-        for (int y = box.top(), at = 0; y < box.bottom(); y += step) {
-            for (int x = box.left(); x < box.right(); x += step, at += 3) {
-                System.arraycopy(image.pixels(), 3 * (y * image.width() + x), pixels, at, 3);
-            }
-        }
-        return new RgbImage(width, height, pixels);
     }
 
     /** Most things are nearly grey, so the bins are narrow there. */

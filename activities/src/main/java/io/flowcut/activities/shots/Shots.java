@@ -1,10 +1,12 @@
 package io.flowcut.activities.shots;
 
+import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
+import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
@@ -44,6 +46,8 @@ public record Shots(ArtifactStore store, VideoKeys keys) {
             List<Integer> shots;
             if (keys.hasFlow()) {
                 shots = byFlow(searched);
+            } else if (keys.hasColoursOfDetector()) {
+                shots = byStoredColours(searched);
             } else {
                 try (FrameSource source = videos.apply(keys.video())) {
                     shots = ShotChanges.withoutFlow(frames, t -> TokensStep.coloursOf(source.read(t)), searched);
@@ -61,6 +65,17 @@ public record Shots(ArtifactStore store, VideoKeys keys) {
         try (VideoRecords records = new VideoRecords(store, keys, 0)) {
             for (int t = 0; t < keys.video().frames(); t++) {
                 changes.add(records.flow(), records.tokens());
+                searched.finished(t + 1);
+            }
+        }
+        return changes.finish();
+    }
+
+    private List<Integer> byStoredColours(StepProgress searched) {
+        ShotChanges changes = new ShotChanges();
+        try (ChunkedRecords records = keys.records(store, 0, keys::tokens)) {
+            for (int t = 0; t < keys.video().frames(); t++) {
+                changes.add(FlowPair.NONE, FrameTokens.decode(records.next()));
                 searched.finished(t + 1);
             }
         }

@@ -41,6 +41,11 @@ public record VideoKeys(
         return !estimator.isEmpty();
     }
 
+    /** Whether a detector stores the colours of each frame under {@link #tokens}, which it does in a plan without flow. */
+    public boolean hasColoursOfDetector() {
+        return !hasFlow() && config.detector().named();
+    }
+
     public StepKey flow(FrameRange chunk) {
         return FlowStep.key(video, chunk, config, estimator, forwardOnly);
     }
@@ -54,7 +59,7 @@ public record VideoKeys(
     }
 
     public StepKey shots() {
-        return Shots.key(flow(wholeVideo()));
+        return Shots.key(hasColoursOfDetector() ? tokens(wholeVideo()) : flow(wholeVideo()));
     }
 
     public FrameRange wholeVideo() {

@@ -113,9 +113,13 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
     @Override
     public double likeness(Footprint found) {
         RigidMask other = (RigidMask) found;
-        double overlap = (overlap(mask, other.mask) + overlap(earlier, other.earlier)) / 2;
+        long areas = object.mask().area() + other.object.mask().area();
+        double overlap = overlap(mask, other.mask, areas);
+        if (!earlier.box().equals(mask.box()) || !other.earlier.box().equals(other.mask.box())) {
+            overlap = (overlap + overlap(earlier, other.earlier, areas)) / 2;
+        }
         if (course.counts()) {
-            double byVelocity = overlap(course.expected(), other.mask);
+            double byVelocity = overlap(course.expected(), other.mask, areas);
             // The flow sees a large object, but follows whoever passes in front of it.
             overlap = isSmall(mask, object.mask().width(), object.mask().height())
                     ? Math.max(overlap, BY_VELOCITY * byVelocity)
@@ -140,8 +144,12 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
         return Math.max(mask.box().width(), mask.box().height()) < TINY * Math.max(width, height);
     }
 
-    /** Masks tell neighbours apart, and boxes with a margin still meet where the flow has fallen behind. */
-    private double overlap(BoxedMask one, BoxedMask other) {
+    /**
+     * Masks tell neighbours apart, and boxes with a margin still meet where the flow has fallen behind.
+     *
+     * @param areas the sum of those of both masks
+     */
+    private double overlap(BoxedMask one, BoxedMask other, long areas) {
         int width = object.mask().width();
         int height = object.mask().height();
         if (isTiny(one, width, height) && isTiny(other, width, height)) {
@@ -150,7 +158,11 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
             return one.box().grown(margin, margin).iou(other.box().grown(margin, margin));
         }
         double boxes = one.box().grown(MARGIN).iou(other.box().grown(MARGIN));
-        return boxes == 0 ? 0 : (boxes + one.iou(other)) / 2;
+        if (boxes == 0) {
+            return 0;
+        }
+        int shared = one.intersection(other);
+        return (boxes + (double) shared / (areas - shared)) / 2;
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.flowcut.workflows.video.Warning;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /** Frames of a video file, as it was when it was probed. */
@@ -148,6 +149,14 @@ final class FileFrames implements FrameSource {
     public Plane green(int wanted) {
         try (DecodedFrame frame = decode(wanted)) {
             return frame.green(converter, size, index.toneMapped(), file.toString());
+        }
+    }
+
+    @Override
+    public RgbImage readQuickly(int wanted, IntFunction<byte[]> arrays) {
+        try (DecodedFrame frame = decode(wanted)) {
+            return frame.quickImage(converter, size, arrays)
+                    .orElseGet(() -> frame.image(converter, size, index.toneMapped(), file.toString()));
         }
     }
 

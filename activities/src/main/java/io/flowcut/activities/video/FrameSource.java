@@ -3,6 +3,7 @@ package io.flowcut.activities.video;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.error.FlowCutException;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.commons.lang3.StringUtils;
 
@@ -23,6 +24,15 @@ public interface FrameSource extends AutoCloseable {
     /** The green channel of what {@link #read} gives. A monochrome video file has it without a conversion to RGB. */
     default Plane green(int index) {
         return read(index).green();
+    }
+
+    /**
+     * The frame as OpenCV and PyAV give it to a model, if that is faster. Its colours may be a few levels off those of {@link #read}.
+     *
+     * @param arrays gives an array of a length, which the image may use
+     */
+    default RgbImage readQuickly(int index, IntFunction<byte[]> arrays) {
+        return read(index);
     }
 
     /** Says that no other reader will want the same frames soon, so that none are kept. */

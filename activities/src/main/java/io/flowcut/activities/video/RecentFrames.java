@@ -8,6 +8,7 @@ import io.flowcut.workflows.video.VideoInfo;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * Keeps the frames that this process decoded last, so that the steps of a chunk decode a frame once between them. A video
@@ -58,6 +59,11 @@ public final class RecentFrames {
                     images.put(frame, image);
                 }
                 return image;
+            }
+
+            @Override
+            public RgbImage readQuickly(int index, IntFunction<byte[]> arrays) {
+                return passed().readQuickly(index, arrays);
             }
 
             @Override

@@ -32,12 +32,21 @@ public final class ViewFrames implements FrameSource {
 
     @Override
     public RgbImage read(int index) {
-        RgbImage image = region(index);
+        return inView(index, whole.read(view.place(index)));
+    }
+
+    @Override
+    public RgbImage readQuickly(int index, IntFunction<byte[]> arrays) {
+        return inView(index, whole.readQuickly(view.place(index), arrays));
+    }
+
+    private RgbImage inView(int index, RgbImage frame) {
+        RgbImage image = region(index, frame);
         return view.layout().mirrored() ? image.mirrored() : image;
     }
 
-    private RgbImage region(int index) {
-        RgbImage image = cropped(whole.read(view.place(index)));
+    private RgbImage region(int index, RgbImage frame) {
+        RgbImage image = cropped(frame);
         Optional<Rle> hidden = view.hidden(index);
         if (hidden.isEmpty()) {
             return image;

@@ -8,8 +8,9 @@ import io.flowcut.workflows.upgrade.Strict;
 @Section("chunk")
 public record ChunkConfig(
         @Setting(
-                value = "frames in a chunk, the unit of work on one host; when a host is lost, its unfinished"
-                        + " chunks are computed again",
+                value =
+                        "frames in a chunk, the unit of work on one host; when a host is lost, its unfinished"
+                                + " chunks are computed again. Unless this is changed, a detector with masks takes up to 640, and stores checkpoints",
                 min = 1,
                 max = 1000)
         int frames,
@@ -38,10 +39,25 @@ public record ChunkConfig(
 
     private static final int LONGEST_PART = 240;
 
+    private static final int LONGEST_CHUNK = 640;
+
     /** How a video is cut into parts of about equal length, for work that is fast and gains from seeing many frames. No setting changes them. */
     public ChunkConfig parts(int videoFrames) {
         int parts = (videoFrames + LONGEST_PART - 1) / LONGEST_PART;
         return new ChunkConfig((videoFrames + parts - 1) / parts, parallelism, heartbeatTimeout, maxPreemptions);
+    }
+
+    /**
+     * The chunks of a step that stores checkpoints, so that their length does not decide what a lost worker costs. Long ones save requests and actions. A
+     * length that the user has set is kept.
+     */
+    public ChunkConfig lengthened(int videoFrames) {
+        if (frames != DEFAULT.frames) {
+            return this;
+        }
+        int chunks = (videoFrames + LONGEST_CHUNK - 1) / LONGEST_CHUNK;
+        int length = frames * chunks((videoFrames + chunks - 1) / chunks);
+        return new ChunkConfig(length, parallelism, heartbeatTimeout, maxPreemptions);
     }
 
     public int chunks(int videoFrames) {

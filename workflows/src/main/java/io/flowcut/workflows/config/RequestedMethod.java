@@ -109,6 +109,11 @@ public record RequestedMethod(PipelineConfig config) {
                 && !(samTracks() && config.outline().fullQuality());
     }
 
+    /** Whether a detector alone labels every frame. It needs no survey of repeats, bars and overlays, which would decode the video once more. */
+    public boolean takesFramesAsTheyAre() {
+        return config.detector().seesEveryFrame() && proposers().equals(Set.of(Proposer.DETECTOR));
+    }
+
     /** Whether background subtraction takes the shots that it suits from the default method. An ablation is about the latter alone. */
     public boolean choosesForEachShot() {
         return config.fixed().automatic()

@@ -93,6 +93,7 @@ final class HostSteps {
 
     /** The steps of a chunk before objects are found, or those of a part. What is lost from a scratch folder, another host computes again. */
     void process(List<Stage> stages) {
+        resumes = true;
         run(() -> runOnHost(stages), e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()), stats);
     }
 

@@ -7,6 +7,8 @@ import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
+import io.flowcut.workflows.error.ErrorType;
+import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.video.ClassActivities.NamingRequest;
 import io.flowcut.workflows.video.VideoActivities.ChunkSearch;
 import io.flowcut.workflows.video.VideoActivities.ChunksMissing;
@@ -15,6 +17,7 @@ import io.flowcut.workflows.video.VideoActivities.ObjectsFound;
 import io.flowcut.workflows.video.VideoActivities.Planned;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import io.flowcut.workflows.video.VideoPlan.Stage;
+import io.temporal.failure.ActivityFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +46,9 @@ final class VideoLabelling {
     }
 
     VideoResult label() {
-        VideoCheckpoint state = request.resumeFrom().orElseGet(() -> probe(request.ofVideo()));
+        VideoCheckpoint state = request.resumeFrom()
+                .orElseGet(() ->
+                        probe(request.ofVideo(), request.ofVideo().method().takesFramesAsTheyAre()));
         workflow.resumeClock(state.startedMillis());
         frames = state.info().view().frames();
         if (state.planned().isEmpty()) {
@@ -61,9 +66,9 @@ final class VideoLabelling {
         return name(video, state).labelledBy(currentPlan());
     }
 
-    private VideoCheckpoint probe(PipelineConfig config) {
+    private VideoCheckpoint probe(PipelineConfig config, boolean listOnly) {
         workflow.enter("probe");
-        VideoSource given = request.video();
+        VideoSource given = request.video().withListOnly(listOnly);
         FootageConfig footage = config.method().footage(given.settings());
         VideoSource video = footage.equals(given.settings()) ? given : given.with(footage);
         ActivityStubs<VideoActivities> cpu = HostSteps.onCpu(config);
@@ -82,15 +87,24 @@ final class VideoLabelling {
         FootageConfig footage = probed.info().source().settings();
         boolean again = probed.info().footage().stride() != 1
                 && !planned.config().method().footage(footage).equals(footage);
-        return (again ? probe(planned.config()) : probed).with(planned);
+        return (again ? probe(planned.config(), /* listOnly= */ false) : probed).with(planned);
     }
 
     private VideoCheckpoint processChunks(VideoCheckpoint state) {
         List<Stage> stages = state.plan().stages(Scope.CHUNK);
         ChunkPass.Work onHost = (chunk, done) -> new HostSteps(chunk, workflow, done).process(stages);
-        return stages.isEmpty()
-                ? state
-                : pass(state, Scope.CHUNK, length -> state.config().chunk(), onHost);
+        try {
+            return stages.isEmpty()
+                    ? state
+                    : pass(state, Scope.CHUNK, length -> state.config().chunk(), onHost);
+        } catch (ActivityFailure e) {
+            if (state.info().source().listOnly() && FailureCause.of(e).type().equals(ErrorType.BAD_INPUT.typeName())) {
+                // A listed frame is damaged, and only decoding all of them shows which ones are whole.
+                workflow.continueAsNew(
+                        request, request.config(), Optional.of(probe(request.ofVideo(), /* listOnly= */ false)));
+            }
+            throw e;
+        }
     }
 
     private VideoCheckpoint findObjects(VideoCheckpoint state) {

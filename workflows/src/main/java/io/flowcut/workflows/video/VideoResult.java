@@ -152,7 +152,7 @@ public record VideoResult(
 
     /** The result as it leaves its workflow: workers of any version may export and assemble it. */
     VideoResult labelledBy(Optional<VideoPlan> followed) {
-        VideoInfo free = info.from(info.source().withPlanVersion(0));
+        VideoInfo free = info.from(info.source().withPlanVersion(0).withListOnly(false));
         return new VideoResult(
                 free,
                 chunks,

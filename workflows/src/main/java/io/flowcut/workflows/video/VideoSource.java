@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param frameList names of the frames to use, in order, as a JSON array; empty: all, sorted by name
  * @param choice empty where the settings are the defaults, so that manifests of earlier releases keep their digests
  * @param planVersion the {@link PlanVersion} of the workers that label it, in the requests of its workflow; 0 in manifests and results
+ * @param listOnly whether the probe lists the frames without decoding them, and so takes them as they are; false in manifests and results
  */
 public record VideoSource(
         String videoId,
@@ -27,7 +28,8 @@ public record VideoSource(
         Optional<ArtifactRef> frameList,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Choice> choice,
         @Added Optional<PromptsConfig.Labels> prompts,
-        @Added int planVersion)
+        @Added int planVersion,
+        @Added boolean listOnly)
         implements Strict {
 
     public VideoSource {
@@ -44,7 +46,7 @@ public record VideoSource(
             Optional<ArtifactRef> frameList,
             Optional<Choice> choice,
             Optional<PromptsConfig.Labels> prompts) {
-        this(videoId, uri, frameList, choice, prompts, 0);
+        this(videoId, uri, frameList, choice, prompts, 0, /* listOnly= */ false);
     }
 
     /** A video with the default settings. */
@@ -113,14 +115,18 @@ public record VideoSource(
                 stack,
                 earlier,
                 choice.orElse(Choice.DEFAULT).fault());
-        return new VideoSource(videoId, uri, frameList, Optional.of(changed), prompts, planVersion);
+        return new VideoSource(videoId, uri, frameList, Optional.of(changed), prompts, planVersion, listOnly);
     }
 
     public VideoSource with(PromptsConfig.Labels labels) {
-        return new VideoSource(videoId, uri, frameList, choice, Optional.of(labels), planVersion);
+        return new VideoSource(videoId, uri, frameList, choice, Optional.of(labels), planVersion, listOnly);
     }
 
     public VideoSource withPlanVersion(int version) {
-        return new VideoSource(videoId, uri, frameList, choice, prompts, version);
+        return new VideoSource(videoId, uri, frameList, choice, prompts, version, listOnly);
+    }
+
+    public VideoSource withListOnly(boolean only) {
+        return new VideoSource(videoId, uri, frameList, choice, prompts, planVersion, only);
     }
 }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Runs a step over the frames of a chunk. An output that is there already is taken as it is. Otherwise the calling thread
  * reads frames ahead and writes records behind, while the process's {@link FrameWorkers} compute those in between. Records
  * come out in the order of the frames, and each frame is computed for itself, so that results do not depend on the number of
- * threads. What ends early leaves nothing: a chunk is computed as a whole or not at all.
+ * threads. What ends early leaves nothing, unless it is {@linkplain #runResuming a long chunk}.
  */
 public record FrameRunner(FrameWorkers workers) {
     private static final Logger log = LoggerFactory.getLogger(FrameRunner.class);
@@ -58,6 +58,41 @@ public record FrameRunner(FrameWorkers workers) {
                 throw outOfMemory(key, frames, e);
             }
             return new StepStats(key.step(), frames.size(), 0, time.seconds());
+        }
+    }
+
+    /**
+     * Like {@link #run}, for a chunk that may take minutes. It stores {@link Checkpoints} on the way, and begins after those of earlier attempts. A process
+     * that is about to end finishes only the frames that it has read.
+     */
+    public <I> StepStats runResuming(
+            StepKey key,
+            FrameRange frames,
+            Supplier<? extends FrameStep<I>> steps,
+            RecordStore store,
+            StepProgress progress) {
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            if (store.has(key.hex())) {
+                return new StepStats(key.step(), 0, frames.size(), time.seconds());
+            }
+            Checkpoints checkpoints = new Checkpoints(store, key, frames, progress);
+            store.write(key.hex(), out -> {
+                FrameRange left = checkpoints.copyTo(out);
+                try (FrameStep<I> step = steps.get();
+                        Chunk<I> chunk = new Chunk<>(step, left, progress.attempt())) {
+                    chunk.stopsEarly = true;
+                    chunk.handTo(
+                            record -> {
+                                Records.append(out, record);
+                                checkpoints.add(record);
+                            },
+                            written -> checkpoints.report(time.seconds()));
+                }
+                checkpoints.requireComplete();
+            });
+            return new StepStats(key.step(), frames.size() - checkpoints.found(), checkpoints.found(), time.seconds());
+        } catch (OutOfMemoryError e) {
+            throw outOfMemory(key, frames, e);
         }
     }
 
@@ -132,19 +167,27 @@ public record FrameRunner(FrameWorkers workers) {
         private final int batchSize;
         private final Deque<Batch<I>> batches = new ArrayDeque<>();
         private int next;
+        private int last;
+
+        /** Whether it reads no further frames once its process is about to end. */
+        private boolean stopsEarly;
 
         Chunk(FrameStep<I> step, FrameRange frames, int attempt) {
             this.step = step;
             this.frames = frames;
             batchSize = Math.max(1, step.batch() >> Math.min(attempt - 1, 30));
             next = frames.first();
+            last = frames.end() - 1;
         }
 
         /** @param progress told how many frames are written */
         <E extends Exception> void handTo(FailableConsumer<byte[], E> records, IntConsumer progress) throws E {
-            for (int written = 0; written < frames.size(); ) {
+            for (int written = 0; frames.first() + written <= last; ) {
                 int soFar = written;
                 readAhead(() -> report(progress, soFar));
+                if (batches.isEmpty()) {
+                    return;
+                }
                 Batch<I> batch = batches.getFirst();
                 for (byte[] record : batch.await()) {
                     // Before the write, which an interrupted thread cannot do.
@@ -168,16 +211,23 @@ public record FrameRunner(FrameWorkers workers) {
                 if (e.reason() != StepStoppedException.Reason.DRAINING) {
                     throw e;
                 }
+                if (stopsEarly) {
+                    last = Math.min(last, next - 1);
+                }
             }
         }
 
         /** Reads while there is room, at least what is written next. */
         private void readAhead(Runnable alive) {
-            while (batches.size() <= workers.threads() && next < frames.end()) {
-                int end = Math.min(frames.end(), next + batchSize);
+            while (batches.size() <= workers.threads() && next <= last) {
+                int end = Math.min(last + 1, next + batchSize);
                 long bytes = step.bytes() * (end - next);
                 if (batches.isEmpty()) {
                     acquire(bytes, alive);
+                    if (next > last) {
+                        workers.release(bytes);
+                        return;
+                    }
                 } else if (!workers.tryAcquire(bytes)) {
                     return;
                 }

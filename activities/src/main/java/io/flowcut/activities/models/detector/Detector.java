@@ -24,6 +24,16 @@ public interface Detector extends AutoCloseable {
         return new BatchSize("images", 1);
     }
 
+    /** The memory that it takes in this process for each image, apart from the image itself. */
+    default long inputBytes() {
+        return 16 << 20;
+    }
+
+    /** A further limit on its batches, for images that take so much memory each. */
+    default int mostImages(long bytes) {
+        return Integer.MAX_VALUE;
+    }
+
     /** How it has run, where only running shows that, such as the versions of a worker's packages. */
     default List<ModelUse> ranAs() {
         return List.of();

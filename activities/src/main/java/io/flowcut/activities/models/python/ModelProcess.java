@@ -20,10 +20,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** A Python process that runs {@code flowcut_host.py}, and the pipes to it. It ends with this process, however that ends. Not thread-safe, except for {@link #close}. */
+/** A Python process that runs {@code flowcut_host.py}, and the pipes to it. It ends with this process, however that ends. One thread may send while another one receives, and any thread may close it. */
 final class ModelProcess implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ModelProcess.class);
+
     private static final String HOST = "flowcut_host.py";
     private static final List<String> HOST_FILES = List.of(HOST, "flowcut_results.py");
     private static final String GREETING = "flowcut-host";
@@ -102,21 +107,31 @@ final class ModelProcess implements AutoCloseable {
     }
 
     /**
-     * Sends a request with the pixels of some images, and waits for the answer.
+     * Sends a request with the pixels of some images. Answers come in the order of the requests.
+     *
+     * If the process has ended or takes too long, {@link #receive} reports that.
+     */
+    void send(Map<String, ?> request, List<RgbImage> images) {
+        Future<?> deadline = deadline();
+        try {
+            write(request, images);
+        } catch (IOException e) {
+            log.debug("{}: its process takes no more requests", file, e);
+        } finally {
+            deadline.cancel(false);
+        }
+    }
+
+    /**
+     * Waits for the next answer.
      *
      * @param doing what the model does meanwhile, such as "while loading"
      * @throws FlowCutException of type ModelCrashed when the process has ended or took too long; it is closed then
      */
-    JsonNode exchange(Map<String, ?> request, List<RgbImage> images, String doing) {
-        CompletableFuture<Boolean> deadline =
-                new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS);
-        var unused = deadline.thenRun(() -> {
-            timedOut = true;
-            stop();
-        });
+    JsonNode receive(String doing) {
+        Future<?> deadline = deadline();
         try {
             awaitGreeting();
-            send(request, images);
             return Json.COMPACT.readTree(nextLine());
         } catch (IOException e) {
             close();
@@ -126,13 +141,24 @@ final class ModelProcess implements AutoCloseable {
         }
     }
 
+    /** Stops the process after the timeout, unless it is cancelled. */
+    private Future<?> deadline() {
+        CompletableFuture<Boolean> deadline =
+                new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = deadline.thenRun(() -> {
+            timedOut = true;
+            stop();
+        });
+        return deadline;
+    }
+
     private void awaitGreeting() throws IOException {
         while (!greeted) {
             greeted = nextLine().equals(GREETING);
         }
     }
 
-    private void send(Map<String, ?> request, List<RgbImage> images) throws IOException {
+    private void write(Map<String, ?> request, List<RgbImage> images) throws IOException {
         OutputStream out = process.getOutputStream();
         out.write(Json.line(request));
         for (RgbImage image : images) {

@@ -18,17 +18,19 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A detector in Python. It is loaded at its first use, and again after a crash. It takes one batch at a time. Thread-safe. */
+/** A detector in Python. It is loaded at its first use, and again after a crash. It works on one batch at a time, and receives the next one meanwhile. Thread-safe. */
 public final class PythonDetector implements Detector {
     private static final Logger log = LoggerFactory.getLogger(PythonDetector.class);
 
@@ -40,7 +42,15 @@ public final class PythonDetector implements Detector {
     private final String digest;
     private final List<String> words;
     private final BatchSize batch = new BatchSize("images", LARGEST_BATCH);
-    private final Set<String> warned = new HashSet<>();
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+    /** A batch takes this before {@link #receiving}, and holds it until it has both. So at most one batch is sent ahead. */
+    private final Lock sending = new ReentrantLock(true);
+
+    private final Lock receiving = new ReentrantLock();
+
+    /** A crash can take the answer to the previous batch with it. After the first one, no batch is sent ahead, so that the right video is blamed. */
+    private volatile boolean hasCrashed;
 
     private volatile @Nullable ModelProcess process;
     private volatile @Nullable Loaded loaded;
@@ -96,7 +106,7 @@ public final class PythonDetector implements Detector {
     }
 
     /** What has been logged about its results, each of them once. */
-    synchronized Set<String> warnings() {
+    Set<String> warnings() {
         return Set.copyOf(warned);
     }
 
@@ -122,10 +132,58 @@ public final class PythonDetector implements Detector {
                 .toList();
     }
 
-    private synchronized JsonNode run(List<RgbImage> images, String doing) {
+    private JsonNode run(List<RgbImage> images, String doing) {
+        RgbImage first = images.get(0);
+        Map<String, Integer> request = Map.of("count", images.size(), "height", first.height(), "width", first.width());
+        Optional<JsonNode> results;
+        do {
+            results = exchange(request, images, doing);
+        } while (results.isEmpty());
+        return results.get();
+    }
+
+    /** Empty if the batch has to be sent again. */
+    private Optional<JsonNode> exchange(Map<String, Integer> request, List<RgbImage> images, String doing) {
+        ModelProcess ahead;
+        sending.lock();
+        try {
+            ahead = hasCrashed ? null : alive();
+            if (ahead != null) {
+                ahead.send(request, images);
+            }
+            receiving.lock();
+        } catch (RuntimeException | Error e) {
+            sending.unlock();
+            throw e;
+        }
+        try {
+            ModelProcess running;
+            boolean fresh;
+            try {
+                // The previous batch may have ended the process that this one was sent to.
+                boolean isSent = ahead != null && ahead.equals(process);
+                ModelProcess known = isSent ? ahead : alive();
+                fresh = known == null;
+                running = known == null ? load() : known;
+                if (!isSent) {
+                    running.send(request, images);
+                }
+            } finally {
+                sending.unlock();
+            }
+            return results(receive(running, images.size(), doing), images.size(), fresh, doing);
+        } finally {
+            receiving.unlock();
+        }
+    }
+
+    private @Nullable ModelProcess alive() {
         ModelProcess running = process;
-        boolean fresh = running == null || !running.isAlive();
-        JsonNode answer = exchange(running == null || fresh ? load() : running, images, doing);
+        return running != null && running.isAlive() ? running : null;
+    }
+
+    /** @param fresh whether the model was loaded for this batch */
+    private Optional<JsonNode> results(JsonNode answer, int images, boolean fresh, String doing) {
         if (!answer.has("error")) {
             answer.path("warnings")
                     .valueStream()
@@ -134,34 +192,34 @@ public final class PythonDetector implements Detector {
                     .forEach(warning -> log.warn("{}: {}", source.main(), warning));
             outsideFiles =
                     answer.path("files").valueStream().map(JsonNode::asText).toList();
-            return answer.path("results");
+            return Optional.of(answer.path("results"));
         }
         if (answer.hasNonNull("image")) {
             throw new FaultyResult(
                     answer.path("error").asText(), answer.path("image").asInt());
         }
         FlowCutException failure = failure(answer, ErrorType.BAD_MODEL, doing);
-        boolean exhausted = failure.type() == ErrorType.OUT_OF_MEMORY && images.size() == 1;
+        boolean exhausted = failure.type() == ErrorType.OUT_OF_MEMORY && images == 1;
         if (exhausted || failure.type() == ErrorType.DEVICE) {
             // After a CUDA error, or once a leak has filled the memory, every further call of that process fails.
             unload();
         }
         if (exhausted && !fresh) {
             log.warn("{}: out of memory with one image, so it is loaded again; does it leak memory?", source.main());
-            return run(images, doing);
+            return Optional.empty();
         }
         throw failure;
     }
 
-    private JsonNode exchange(ModelProcess running, List<RgbImage> images, String doing) {
-        RgbImage first = images.get(0);
-        Map<String, Integer> request = Map.of("count", images.size(), "height", first.height(), "width", first.width());
+    private JsonNode receive(ModelProcess running, int images, String doing) {
         try {
-            return running.exchange(request, images, doing);
+            return running.receive(doing);
         } catch (FlowCutException e) {
+            hasCrashed = true;
+            unload();
             if (!closed) {
                 // A batch that is too large also shows as a timeout, or as a process that the kernel kills.
-                batch.halve(images.size(), source.main() + " has crashed or timed out");
+                batch.halve(images, source.main() + " has crashed or timed out");
             }
             throw e;
         }
@@ -195,7 +253,8 @@ public final class PythonDetector implements Detector {
                 device,
                 "words",
                 words);
-        JsonNode answer = started.exchange(request, List.of(), "while loading");
+        started.send(request, List.of());
+        JsonNode answer = started.receive("while loading");
         if (answer.has("error")) {
             unload();
             throw failure(answer, ErrorType.MISSING_MODEL, "while loading");

@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.api;
 
 import io.flowcut.activities.base.step.FrameStep;
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
@@ -33,7 +34,7 @@ import java.util.stream.IntStream;
 /** What a detector finds in the key frames of a chunk, or of a part of a shot. */
 public final class DetectStep implements FrameStep<DetectStep.Input> {
     /** To be raised whenever the same frames and detector give other detections. */
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
 
     /** Time stamps are rounded, in some containers to milliseconds. */
     private static final double ROUNDING = 0.001;
@@ -72,7 +73,13 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
 
     /** Key frames are the first frame of each period, and the last one of the video. They go by time, so that objects move about as far between any two. A frame that stands for a pause is one too. */
     public static DetectStep of(VideoInfo video, DetectorConfig config, Host host, Detector detector) {
-        IntToDoubleFunction seconds = VideoIndex.seconds(video, host.store());
+        return of(video, config, host.store(), host.videos().apply(video), detector);
+    }
+
+    /** @param source the frames of the video; closed with the step */
+    public static DetectStep of(
+            VideoInfo video, DetectorConfig config, ArtifactStore store, FrameSource source, Detector detector) {
+        IntToDoubleFunction seconds = VideoIndex.seconds(video, store);
         IntToLongFunction period =
                 frame -> (long) Math.floor((seconds.applyAsDouble(frame) + ROUNDING) * config.rate());
         IntPredicate isKey = frame -> config.rate() == 0
@@ -81,9 +88,9 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
                 || period.applyAsLong(frame) != period.applyAsLong(frame - 1)
                 || period.applyAsLong(frame + 1) > period.applyAsLong(frame) + 1;
         VideoInfo worked = WorkingFrames.of(video);
-        // The image, a tile of it, and the input of the network.
-        long bytes = 6L * worked.width() * worked.height() + (16 << 20);
-        return new DetectStep(new Frames(host.videos().apply(video), 0, isKey, 1), detector, config.tiles(), bytes);
+        // The image, and a tile or a copy of it.
+        long bytes = 6L * worked.width() * worked.height() + detector.inputBytes();
+        return new DetectStep(new Frames(source, 0, isKey, 1), detector, config.tiles(), bytes);
     }
 
     /** Has the objects of each key frame changed while its image is at hand. */
@@ -121,7 +128,7 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
             Optional<FrameObjects> objects = input.image()
                     .map(image -> finish.apply(
                             new FrameObjects(input.frame(), image.width(), image.height(), found.next()), image));
-            records.add(codec.encode(objects));
+            records.add(codec.encodeBinary(objects));
         }
         return records;
     }
@@ -146,7 +153,7 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
 
     @Override
     public int batch() {
-        return frames.together() * batch.size();
+        return frames.together() * Math.min(batch.size(), detector.mostImages(bytes));
     }
 
     @Override

@@ -99,6 +99,11 @@ public interface Proposer {
         return Optional.empty();
     }
 
+    /** Whether its stages store checkpoints within a chunk, so that chunks may be long. */
+    default boolean storesCheckpoints() {
+        return false;
+    }
+
     /** Whether it gives each of these classes itself, so that its tracks are chosen by them and need no other names. */
     default boolean knows(List<ClassDefinitions.Definition> classes) {
         return false;

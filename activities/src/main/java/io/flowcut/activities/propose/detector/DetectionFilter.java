@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
  */
 public record DetectionFilter(Map<String, String> classes, double minScore) {
     /** To be raised whenever the same detections give other objects. */
-    static final int VERSION = 2;
+    static final int VERSION = 3;
 
     private static final KeyFrameCodec CODEC = new KeyFrameCodec();
 
@@ -35,7 +35,7 @@ public record DetectionFilter(Map<String, String> classes, double minScore) {
     public byte[] process(byte[] record) {
         UnaryOperator<FrameObjects> chosen =
                 found -> new FrameObjects(found.frame(), found.width(), found.height(), process(found.objects()));
-        return CODEC.encode(CODEC.decode(record).map(chosen));
+        return CODEC.encodeBinary(CODEC.decode(record).map(chosen));
     }
 
     /** @param detections the best first */
@@ -46,7 +46,8 @@ public record DetectionFilter(Map<String, String> classes, double minScore) {
             String name = classes.get(Objects.requireNonNull(one.category()));
             if (name != null && one.score() >= weakest) {
                 double score = Scores.unchecked(one.score());
-                wanted.add(new FrameObject(one.mask(), one.boxOnly(), score, one.colours(), null, name, null));
+                wanted.add(
+                        new FrameObject(one.mask(), one.boxOnly(), score, one.colours(), null, name, one.embedding()));
             }
         }
         BiPredicate<FrameObject, FrameObject> repeats = (better, one) -> one.boxOnly()

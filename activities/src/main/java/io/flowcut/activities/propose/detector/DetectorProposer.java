@@ -6,18 +6,26 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.classes.DetectorClasses;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.propose.api.DetectStep;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
+import io.flowcut.activities.segment.Appearance;
+import io.flowcut.activities.segment.FinalMasks;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.activities.segment.Segmenter;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.track.TrackingRules;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
+import io.flowcut.activities.video.RecycledFrames;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.ClassesConfig;
@@ -27,20 +35,27 @@ import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Proposes what a detector finds. All its detections are stored, and the wanted ones are chosen from them. */
 public record DetectorProposer(PipelineConfig config, DetectorModel model, Segmenter segmenter) implements Proposer {
+    /** To be raised whenever the same masks get other embeddings or colours. */
+    private static final int VERSION = 1;
+
+    /** The pixels of a mask that its embedding is made from. */
+    private static final int SAMPLES = 1024;
+
     static DetectorProposer of(PipelineConfig config, Networks networks) {
         ModelRuntime runtime = networks.runtime();
         DetectorModel model = DetectorModel.find(config.detector(), networks);
-        Segmenter segmenter = model.card().masks()
-                ? KeyFrameSegmenter.ofMasks(runtime)
-                : KeyFrameSegmenter.ofBoxes(config.outline(), runtime);
+        Segmenter segmenter =
+                model.card().masks() ? FinalMasks.BY_CHUNK : KeyFrameSegmenter.ofBoxes(config.outline(), runtime);
         DetectorProposer proposer = new DetectorProposer(config, model, segmenter);
         ClassesConfig classes = config.classes();
         if (config.method().filtersDetections()
@@ -59,16 +74,24 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
 
     @Override
     public List<Stage> stages() {
-        Stage.Results results = (keys, chunk) -> List.of(detections(keys, chunk), key(keys, chunk));
+        Stage.Results results = (keys, chunk) -> keys.hasColoursOfDetector()
+                ? List.of(detections(keys, chunk), keys.tokens(chunk), key(keys, chunk))
+                : List.of(detections(keys, chunk), key(keys, chunk));
         Stage stage = Stage.of(Step.DETECT, Scope.CHUNK, config, results, this::detect)
                 .using(model.uses());
         boolean filters = config.method().filtersDetections();
         return List.of(filters ? stage.reading(config.detector(), config.classes()) : stage.reading(config.detector()));
     }
 
+    /** Masks in every frame overlap those of the next one, so they are linked without flow. */
     @Override
     public Needs needs() {
-        return Needs.FAST_FLOW;
+        return model.card().masks() && detecting().rate() == 0 ? Needs.SHOTS : Needs.FAST_FLOW;
+    }
+
+    @Override
+    public boolean storesCheckpoints() {
+        return true;
     }
 
     @Override
@@ -121,7 +144,10 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
     }
 
     private StepKey detections(VideoKeys keys, FrameRange chunk) {
-        return DetectStep.key(keys.video(), chunk, detecting(), model.identity());
+        StepKey key = DetectStep.key(keys.video(), chunk, detecting(), model.identity());
+        return model.card().masks()
+                ? key.input("described " + VERSION + (keys.hasColoursOfDetector() ? " with colours" : ""))
+                : key;
     }
 
     @Override
@@ -137,19 +163,54 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
         DetectionFilter filter = filter(wanted(store));
         StepKey detections = detections(keys, frames);
         List<Detector> opened = new ArrayList<>();
-        Supplier<DetectStep> step = () -> {
+        Supplier<FrameSource> open = () -> {
             opened.add(model.open().get());
-            return DetectStep.of(keys.video(), detecting(), host, opened.get(0));
+            return host.videos().apply(keys.video());
         };
-        StepStats stats = host.runner().run(detections, frames, step, store, progress);
+        Function<FrameSource, DetectStep> step = source -> {
+            DetectStep detecting = DetectStep.of(keys.video(), detecting(), store, source, opened.get(0));
+            return model.card().masks()
+                    ? detecting.finishing((found, image) -> described(found, image, keys.video()))
+                    : detecting;
+        };
+        StepStats stats;
+        if (keys.hasColoursOfDetector()) {
+            Supplier<DetectionsWithColours> withColours = () -> {
+                RecycledFrames source = new RecycledFrames(open.get());
+                return new DetectionsWithColours(step.apply(source), source);
+            };
+            stats = host.runner().runResuming(detections, frames, withColours, store, progress);
+        } else {
+            stats = host.runner().run(detections, frames, () -> step.apply(open.get()), store, progress);
+        }
+        List<byte[]> colours = new ArrayList<>();
         try (Records found = Records.open(store, detections)) {
             store.write(key(keys, frames).hex(), out -> {
                 for (int frame = 0; frame < frames.size(); frame++) {
-                    Records.append(out, filter.process(found.next()));
+                    byte[] record = found.next();
+                    if (keys.hasColoursOfDetector()) {
+                        colours.add(DetectionsWithColours.colours(record));
+                        record = DetectionsWithColours.detections(record);
+                    }
+                    Records.append(out, filter.process(record));
+                }
+                // The chosen detections say that the chunk is done, so they are committed last.
+                if (!colours.isEmpty()) {
+                    Records.write(store, keys.tokens(frames).hex(), colours);
                 }
             });
         }
         return stats.with(
                 opened.stream().flatMap(detector -> detector.ranAs().stream()).toList());
+    }
+
+    /** Gives masks their embeddings at once, which saves decoding the frame again. */
+    private static FrameObjects described(FrameObjects found, RgbImage image, VideoInfo video) {
+        List<FrameObject> objects = found.objects().stream()
+                .map(object -> object.with(
+                                null, object.category(), Appearance.of(image, BoxedMask.of(object.mask()), SAMPLES))
+                        .resized(video.width(), video.height()))
+                .toList();
+        return new FrameObjects(found.frame(), video.width(), video.height(), objects);
     }
 }

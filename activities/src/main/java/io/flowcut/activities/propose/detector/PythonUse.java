@@ -21,6 +21,9 @@ import java.util.Optional;
 
 /** One step's use of a detector in Python. */
 final class PythonUse implements Detector {
+    /** Four batches fit into a worker's default memory, so that decoding, sending, the model and storing overlap. It holds eight frames of 1080p. */
+    private static final long BATCH_BYTES = 96 << 20;
+
     private final DetectorConfig config;
     private final PythonModel planned;
     private final Lease<PythonDetector> lease;
@@ -77,6 +80,16 @@ final class PythonUse implements Detector {
     @Override
     public BatchSize batch() {
         return lease.model().batch();
+    }
+
+    @Override
+    public long inputBytes() {
+        return 0;
+    }
+
+    @Override
+    public int mostImages(long bytes) {
+        return BatchSize.fitting(BATCH_BYTES, bytes, Integer.MAX_VALUE);
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.global.avutil;
@@ -58,6 +60,11 @@ public final class DecodedFrame implements AutoCloseable {
      */
     public RgbImage image(FrameConverter converter, FrameSize size, boolean toneMapped, String file) {
         return orientation.apply(converted(file, () -> converter.convert(frame, size.turned(orientation), toneMapped)));
+    }
+
+    /** Nearly its {@link #image}, several times as fast; empty for a frame that has no fast conversion. */
+    public Optional<RgbImage> quickImage(FrameConverter converter, FrameSize size, IntFunction<byte[]> arrays) {
+        return converter.convertQuickly(frame, size.turned(orientation), arrays).map(orientation::apply);
     }
 
     /** The green channel of its {@link #image}. */

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.avutil.AVPixFmtDescriptor;
 import org.bytedeco.ffmpeg.global.avutil;
@@ -54,6 +55,29 @@ public final class FrameConverter implements AutoCloseable {
      */
     RgbImage convert(AVFrame frame, FrameSize size, boolean toneMapped) {
         return monochrome(frame, size).map(RgbImage::ofGrey).orElseGet(() -> inColour(frame, size, toneMapped));
+    }
+
+    /** By FFmpeg's default conversion, which rounds coarsely and repeats the colour differences. Empty unless the frame is usual SDR video of that size. */
+    Optional<RgbImage> convertQuickly(AVFrame frame, FrameSize size, IntFunction<byte[]> arrays) {
+        boolean even = size.width() % 2 == 0 && size.height() % 2 == 0;
+        if (!USUAL.contains(frame.format())
+                || !hasSize(frame, size)
+                || !even
+                || ToneMap.of(frame).isPresent()) {
+            return Optional.empty();
+        }
+        int rowBytes = 3 * size.width();
+        SwsContext scaler = prepare(frame, size, avutil.AV_PIX_FMT_RGB24, swscale.SWS_BILINEAR);
+        setColourSpace(scaler, frame);
+        if (scale(scaler, frame, rowBytes, size.height(), 1) != size.height()) {
+            return Optional.empty();
+        }
+        byte[] pixels = arrays.apply(rowBytes * size.height());
+        ByteBuffer converted = row(0).asByteBuffer();
+        for (int y = 0; y < size.height(); y++) {
+            converted.get(stride * y, pixels, rowBytes * y, rowBytes);
+        }
+        return Optional.of(new RgbImage(size.width(), size.height(), pixels));
     }
 
     /** The green channel of what {@link #convert} gives. */

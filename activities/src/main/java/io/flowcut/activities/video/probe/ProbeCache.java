@@ -41,6 +41,11 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
         return new ProbeCache(store, keyOf(files, choice), settled);
     }
 
+    /** For the probe of a video, whose result depends on whether its frames are only listed. */
+    ProbeCache of(VideoSource source) {
+        return source.listOnly() ? new ProbeCache(store, key("listed"), settled) : this;
+    }
+
     private static String keyOf(List<Entry> files, Optional<VideoSource.Choice> choice) {
         Sha256 digest =
                 new Sha256().text(VERSION).text(choice.map(Object::toString).orElse(""));

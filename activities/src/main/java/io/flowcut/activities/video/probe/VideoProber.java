@@ -116,13 +116,14 @@ public record VideoProber(Storage storage, Clock clock) {
         FolderLayout.Frames files = entry.folder()
                 ? new FolderVideos(storage, entry.location(), clock, progress).frames(source)
                 : FolderLayout.Frames.of(stack.files());
-        ProbeCache cache = ProbeCache.of(storage.artifacts(), clock, files.files(), source.choice());
+        ProbeCache cache = ProbeCache.of(storage.artifacts(), clock, files.files(), source.choice())
+                .of(source);
         Optional<VideoInfo> known = cache.find(source);
         if (known.isPresent()) {
             return known.get();
         }
         Selection selection = new Selection(source, storage.artifacts());
-        boolean whole = !source.settings().restricts();
+        boolean whole = decodesAll(source);
         ViewFinder views = new ViewFinder(storage, selection, cache, progress);
         if (entry.folder()) {
             Function<Boolean, Result> read = decodes -> FolderProbe.probe(storage, files, decodes, whole, progress);
@@ -145,9 +146,13 @@ public record VideoProber(Storage storage, Clock clock) {
                 views);
     }
 
-    /** @param listed decoded if the whole video is labelled, and otherwise only listed */
+    private static boolean decodesAll(VideoSource source) {
+        return !source.settings().restricts() && !source.listOnly();
+    }
+
+    /** @param listed decoded if the whole video is surveyed, and otherwise only listed */
     private static VideoInfo withView(Result listed, Supplier<Result> decoded, Selection selection, ViewFinder views) {
-        if (!selection.source().settings().restricts()) {
+        if (decodesAll(selection.source())) {
             return views.process(listed);
         }
         // A wrong choice is refused here, and not taken for damage below.
@@ -177,7 +182,7 @@ public record VideoProber(Storage storage, Clock clock) {
         FileSystem.Entry entry = entry(source);
         if (entry.folder()
                 || entry.size() < DividedProbe.SMALLEST_FILE
-                || source.settings().restricts()
+                || !decodesAll(source)
                 || isImage(source, entry)
                 || new StackProbe(storage, entry, clock, progress).applies()) {
             return Optional.empty();

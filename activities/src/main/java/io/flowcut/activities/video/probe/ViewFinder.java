@@ -45,6 +45,12 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
                 source, whole.digest(), whole.index().frames(), size.width(), size.height(), index, List.of());
         LabelledFrames labelled = selection.frames(whole.index());
         View.Layout layout = selection.layout(labelled, size);
+        if (source.listOnly()) {
+            int[] all = layout.starts();
+            Survey.Result asListed = new Survey.Result(all, layout, all.length, 1, 0);
+            return describe(
+                    video, whole, asListed, IntStream.range(0, all.length).toArray(), /* bars= */ false);
+        }
         Survey survey = whole.survey().isPresent() ? whole.survey().get() : survey(video, layout);
         Optional<Box> image = source.settings().cropBars() ? survey.withoutBars(layout.region()) : Optional.empty();
         if (image.isPresent()) {
@@ -125,7 +131,9 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
         Optional<ImageReading> fitted = fittedLevels(whole.index());
         // Shots and key frames follow the times of photographs, which earlier releases did not read.
         boolean timed = whole.index() instanceof VideoIndex.Folder folder && folder.hasExifTimes();
-        boolean asItIs = plain && places.length == frames && fitted.isEmpty() && !timed;
+        // Decoding may find fewer frames than were listed, so results for the two must not be mixed.
+        boolean listed = video.source().listOnly();
+        boolean asItIs = plain && places.length == frames && fitted.isEmpty() && !timed && !listed;
         Optional<ArtifactRef> view =
                 asItIs ? Optional.empty() : Optional.of(StoredJson.write(storage.artifacts(), index));
         // The video keeps its digest, for corrections are bound to that; the keys of all steps follow from this one.
@@ -136,6 +144,9 @@ record ViewFinder(Storage storage, Selection selection, ProbeCache cache, StepPr
         fitted.map(Json::text).ifPresent(digest::text);
         if (timed) {
             digest.text("with EXIF times");
+        }
+        if (listed) {
+            digest.text("listed");
         }
         if (!plain) {
             digest.text(Json.text(List.of(VERSION, places, layout, toneMapped)));
