@@ -93,7 +93,8 @@ final class HostSteps {
 
     /** The steps of a chunk before objects are found, or those of a part. What is lost from a scratch folder, another host computes again. */
     void process(List<Stage> stages) {
-        resumes = true;
+        // Without flow, a detector's chunks are long and have checkpoints.
+        resumes = stages.stream().allMatch(stage -> stage.is(Step.DETECT));
         run(() -> runOnHost(stages), e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()), stats);
     }
 
