@@ -175,7 +175,8 @@ public record HtmlReport(
         int videos = summary.counts().videos();
         List<String> notes = new ArrayList<>();
         if (!missing.isEmpty()) {
-            notes.add("videos that are gone or have changed are shown in grey: " + CollectionChanges.firstOf(missing));
+            notes.add("videos that are gone, have changed or need storage.extraCodecs are shown in grey: "
+                    + CollectionChanges.firstOf(missing));
         }
         if (shown < videos) {
             notes.add("images of the " + (summary.appended() == null ? "first " : "newest ") + shown + " of " + videos
