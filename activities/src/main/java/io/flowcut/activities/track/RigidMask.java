@@ -56,7 +56,7 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
         }
     }
 
-    /** @param back flow to the frame before */
+    /** @param back flow to the frame before; without it, a detector's masks are also looked for where their velocity leads */
     static RigidMask of(FrameObject object, int columns, Optional<FlowField> back, TrackingRules rules) {
         BoxedMask mask = BoxedMask.of(object.mask());
         double scale = (double) columns / object.mask().width();
@@ -65,7 +65,7 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
                 mask,
                 moved(mask, back, scale),
                 scale,
-                new Course(mask, 0, new double[2], rules.usesVelocity()));
+                new Course(mask, 0, new double[2], rules.usesVelocity() || (rules.hasOwnMasks() && back.isEmpty())));
     }
 
     @Override

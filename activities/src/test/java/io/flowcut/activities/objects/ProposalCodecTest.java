@@ -60,6 +60,18 @@ class ProposalCodecTest {
                         "\\{\"frame\":0,\"width\":9,\"height\":7,\"masks\":\\[\\{\"mask\":\\{.*},\"score\":[0-9.]+,\"colours\":\"[^\"]+\"}]}");
     }
 
+    @Test
+    void binaryEmbeddingsComeBackExactly() {
+        Embedding embedding = Embedding.of(new float[] {0, 3, 0, -4, 1e-20f, 0});
+        List<FrameObject> objects = new ArrayList<>(frame(7, 9, 3));
+        objects.set(1, objects.get(1).with(null, "zero \0 inside", embedding));
+        KeyFrameCodec codec = new KeyFrameCodec();
+        Optional<FrameObjects> found = Optional.of(new FrameObjects(5, 9, 7, objects, true));
+
+        assertThat(codec.encode(codec.decode(codec.encodeBinary(found)))).isEqualTo(codec.encode(found));
+        assertThat(codec.decode(codec.encodeBinary(Optional.empty()))).isEmpty();
+    }
+
     private static List<FrameObject> frame(int rows, int columns, int count) {
         Random random = new Random(9);
         List<FrameObject> masks = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.testing.FaultyProxy;
 import io.flowcut.activities.testing.MakersPython;
+import io.flowcut.activities.testing.PythonModelFiles;
 import io.flowcut.activities.testing.S3Server;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,6 +128,23 @@ class S3RequestsTest {
     @Test
     void aFurtherFrameTakesAtMostATenthOfARequest() throws Exception {
         assertThat(requests("long", 1, SHORT + 400) - least).isLessThanOrEqualTo(40);
+    }
+
+    @Test
+    void aFurtherFrameOfADetectorWithMasksTakesLessThanATwentiethOfARequest() throws Exception {
+        Path model = Files.writeString(
+                folder.resolve("square.py"), PythonModelFiles.square(folder.resolve("journal"), "pass"));
+        String[] options = {
+            "--detector", model.toString(), "--classes", "box", "--set", "models.python=" + PythonModelFiles.python()
+        };
+        CameraClips.write(server.file("videos/detected/clip.mp4"), 0, SHORT);
+        CameraClips.write(server.file("videos/detected-long/clip.mp4"), 0, 1920);
+
+        int ofShort = requestsToLabel("detected", SHORT, options);
+        HEADS.clear();
+        int ofLong = requestsToLabel("detected-long", 1920, options);
+
+        assertThat(ofLong - ofShort).isLessThan((1920 - SHORT) / 20);
     }
 
     @Test

@@ -285,7 +285,7 @@ public record VideoProber(Storage storage, Clock clock) {
                 && OmeSet.of(storage.files(), entry).isEmpty();
     }
 
-    private FileSystem.Entry entry(VideoSource source) {
+    FileSystem.Entry entry(VideoSource source) {
         source.choice()
                 .map(VideoSource.Choice::fault)
                 .filter(fault -> !fault.isEmpty())

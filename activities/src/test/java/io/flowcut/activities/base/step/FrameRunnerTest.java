@@ -344,6 +344,33 @@ class FrameRunnerTest {
     }
 
     @Test
+    void aLongChunkContinuesAfterTheFramesThatStoppedWorkersHadRead() {
+        FrameRunner runner = new FrameRunner(oneThread);
+        FileArtifactStore store = new FileArtifactStore(root);
+        FakeProgress stopping = new FakeProgress(1, frames -> {
+            throw new StepStoppedException(StepStoppedException.Reason.DRAINING, "stop");
+        });
+        Step step = new Step();
+        step.batch = 2;
+        for (int worker = 0; worker < 2; worker++) {
+            step.closed.set(false);
+            assertThatThrownBy(() -> runner.runResuming(KEY, FRAMES, () -> step, store, stopping))
+                    .isInstanceOfSatisfying(
+                            StepStoppedException.class,
+                            e -> assertThat(e.reason()).isEqualTo(StepStoppedException.Reason.DRAINING));
+            assertThat(store.has(KEY.hex())).isFalse();
+        }
+        step.closed.set(false);
+
+        StepStats result = runner.runResuming(KEY, FRAMES, () -> step, store, new FakeProgress(1));
+
+        assertOutput(result);
+        assertThat(result.reused()).isEqualTo(8);
+        assertThat(step.computed).hasSize(FRAMES.size()).doesNotHaveDuplicates();
+        assertTidy(step, oneThread);
+    }
+
+    @Test
     void aReadThatAnInterruptBreaksIsAStopAndNoBadInput() {
         Step step = new Step();
         step.onRead = frame -> {

@@ -24,6 +24,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,6 +113,70 @@ class PythonDetectorTest {
                     .extracting(FrameObject::mask, FrameObject::score, FrameObject::category, FrameObject::boxOnly)
                     .containsExactly(tuple(
                             Rle.encode(BinaryMask.where(37, 23, at -> pixels[3 * at] != 0)), 0.7, "dog", false));
+        }
+    }
+
+    /** Marks as many columns as the first pixel says, always in the same array. It crashes on a black image. */
+    private PythonDetector reusingItsArray() throws IOException {
+        return of("""
+                import os, numpy as np
+                mask = np.zeros((1, 50, 80), bool)
+                def detect(images):
+                    columns = int(images[0][0, 0, 0]) or os.abort()
+                    mask[:] = np.arange(80) < columns
+                    return [dict(xyxy=[[0, 0, columns, 50]], confidence=[0.9], class_id=[0], mask=mask)]
+                def load(device, classes):
+                    return detect
+                """);
+    }
+
+    private static long columnsFound(PythonDetector detector, int columns) {
+        byte[] pixels = new byte[3 * 80 * 50];
+        pixels[0] = (byte) columns;
+        return detector.detectAll(List.of(new RgbImage(80, 50, pixels)))
+                        .get(0)
+                        .get(0)
+                        .mask()
+                        .area()
+                / 50;
+    }
+
+    @Test
+    void batchesOfSeveralThreadsGetTheirOwnResultsAlthoughTheModelReusesItsArray() throws Exception {
+        PythonDetector detector = reusingItsArray();
+        ExecutorService threads = Executors.newFixedThreadPool(4);
+        try {
+            List<Future<Long>> found = IntStream.range(0, 400)
+                    .mapToObj(i -> threads.submit(() -> columnsFound(detector, 1 + i % 80)))
+                    .toList();
+            for (int i = 0; i < found.size(); i++) {
+                assertThat(found.get(i).get()).isEqualTo(1 + i % 80);
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @Test
+    void aBatchThatCrashesTheModelFailsAtMostOneOtherBatchEver() throws Exception {
+        PythonDetector detector = reusingItsArray();
+        ExecutorService threads = Executors.newFixedThreadPool(3);
+        try {
+            List<Future<Boolean>> right = IntStream.range(0, 24)
+                    .mapToObj(i -> threads.submit(() -> columnsFound(detector, i % 8) == i % 8))
+                    .toList();
+            List<Integer> failed = new ArrayList<>();
+            for (int i = 0; i < right.size(); i++) {
+                try {
+                    assertThat(right.get(i).get()).isTrue();
+                } catch (ExecutionException e) {
+                    assertThat(e).hasMessageContaining("SIGABRT");
+                    failed.add(i);
+                }
+            }
+            assertThat(failed).contains(0, 8, 16).hasSizeLessThanOrEqualTo(4);
+        } finally {
+            threads.shutdownNow();
         }
     }
 

@@ -67,8 +67,9 @@ record PendingTasks(WorkflowClient client, WorkflowExecutionDescription workflow
             if (details.has("what")) {
                 return Optional.of(Json.COMPACT.convertValue(details, Work.class));
             }
-            // The steps of a chunk report their statistics. With large networks a chunk takes minutes.
-            frames += details.path("computed").asLong();
+            // The steps of a chunk report their statistics. With large networks a chunk takes minutes, and its
+            // checkpoints count as reused.
+            frames += details.path("computed").asLong() + details.path("reused").asLong();
         }
         return frames > 0 ? Optional.of(new Work("frames into running steps", frames, 0)) : Optional.empty();
     }
