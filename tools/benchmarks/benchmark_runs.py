@@ -1,7 +1,6 @@
 """The labelling jobs and trainings behind the numbers and images of the documents."""
 
 import hashlib
-import json
 import os
 import shutil
 from dataclasses import dataclass, field
@@ -33,7 +32,7 @@ class Run(NamedTuple):
     teacher: str = ""
     # The key of its options in TRAININGS.
     training: str = "training"
-    # The run whose artifacts this one starts with. It then has no cost of its own.
+    # The run whose artifacts this one starts with.
     reuses: str = ""
     # What is made from the ground truth: "prompts", "crops" or "masks".
     given: str = ""
@@ -149,16 +148,5 @@ class Runs:
         if run.reuses and not copy:
             store = ".flowcut/artifacts"
             shutil.copytree(self.labels(run.reuses) / store, labels / store, dirs_exist_ok=True)
-        from_nothing = not labels.exists()
-        # With a scratch folder of its own, no run gains time from another one.
-        scratch = folder / "scratch"
-        scratch.mkdir(parents=True, exist_ok=True)
-        cost = self.flowcut(
-            *command, *videos, "--out", labels, *run.options.split(), f"--set=storage.scratch={scratch}", "-q"
-        )
-        shutil.rmtree(scratch)
-        if from_nothing:
-            frames = json.loads((labels / "run.json").read_text())["counts"]["frames"]
-            costs = {"CPU-seconds a frame": cost.cpu_seconds / frames, "MiB": round(cost.mebibytes)}
-            (folder / "cost.json").write_text(json.dumps(costs))
+        self.flowcut(*command, *videos, "--out", labels, *run.options.split(), "-q")
         return labels

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tells whether the labels got worse, measures the numbers of the documents, and makes their images.
+"""Tells whether the labels got worse, measures the scores of the documents, and makes their images.
 
     tools/benchmarks/benchmarks.py DATA OUT --sets SET... [--methods METHOD...] [--copies COPY...]
                                    [--against PROGRAM | --record]
@@ -32,7 +32,6 @@ import os
 import shutil
 import subprocess
 import sys
-import tempfile
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
@@ -47,9 +46,8 @@ from benchmark_loop import loop, street_loop
 from benchmark_runs import CUTS, DETR, RUNS, SAM, Runs
 from benchmark_scores import DEFAULT, ORIGINAL, Comparison, Row, Scores
 from benchmark_sets import SETS, evaluate, evaluations, scores
-from measure import FLOWCUT, flowcut, result
+from measure import FLOWCUT, ROOT, flowcut, result
 
-ROOT = Path(__file__).resolve().parents[2]
 # The J above which an object is found.
 FOUND = 0.5
 
@@ -116,18 +114,10 @@ def metrics(name: str, runs: Runs) -> Iterator[str]:
         yield line(kind, evaluate(kind, truth / "Annotations", labels / "masks"))
     if name in ("davis17-text", "davis17-crops", "davis17-masks"):
         yield named_rightly(truth, labels)
-    if (cost := runs.out / name / "cost.json").exists():
+    if not run.reuses:
         stored = sum(file.stat().st_size for file in (labels / ".flowcut/artifacts").rglob("*") if file.is_file())
         frames = json.loads((labels / "run.json").read_text())["counts"]["frames"]
-        yield line("cost", json.loads(cost.read_text()) | {"stored KB a frame": round(stored / frames / 1000)})
-
-
-def paired_speed(runs: Runs) -> Iterator[str]:
-    commands: list[list[object]] = [["label"], ["predict", "--model", runs.model("davis17")]]
-    for command in commands:
-        with tempfile.TemporaryDirectory(dir=runs.out) as folder:
-            places = (f"--out={folder}/labels", f"--set=storage.scratch={folder}/scratch")
-            yield line(str(command[0]), flowcut(*command, runs.data / "davis17/Videos", *places, "-q")._asdict())
+        yield line("artifacts", {"KB a frame": round(stored / frames / 1000)})
 
 
 def printed(*command: object) -> Iterator[str]:
@@ -157,20 +147,6 @@ def sam_sizes(runs: Runs) -> Iterator[str]:
 def sam_quality(runs: Runs) -> Iterator[str]:
     runs.download(SAM)
     return printed(sys.executable, "tools/benchmarks/sam_quality.py", runs.data, runs.out / "sam-quality")
-
-
-def review_speed(runs: Runs) -> Iterator[str]:
-    runs.download(SAM)
-    # The launcher must not build while the benchmark waits for it.
-    yield from printed("./flowcut", "--version")
-    only = ("-Dtest=ReviewBenchmark", "-Dtests=all", "-Dsurefire.failIfNoSpecifiedTests=false")
-    yield from printed("./mvnw", "-q", "-B", "-pl", "worker", "-am", "test", *only, f"-Dflowcut.data={runs.data}")
-
-
-def python_handover(runs: Runs) -> Iterator[str]:
-    only = ("-Dtest=HandoverBenchmark", "-Dtests=all", "-Dsurefire.failIfNoSpecifiedTests=false")
-    python = f"-Dflowcut.python={sys.executable}"
-    yield from printed("./mvnw", "-q", "-B", "-pl", "activities", "-am", "test", *only, python)
 
 
 def street_python(runs: Runs) -> Iterator[str]:
@@ -212,16 +188,12 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     **{f"flow-{flow}": partial(compare_flow, flow) for flow in FLOWS},
     "doubts": doubts,
     "davis17-paper": paper,
-    "paired-speed": paired_speed,
     "loop": loop,
     "street-loop": street_loop,
-    "transformers": lambda runs: printed(sys.executable, "tools/benchmarks/transformers_speed.py", runs.data),
     "long-video": partial(script, "long_video", "--frames 400 -- --set features.model=motion"),
     "idle-footage": partial(script, "idle_footage", "--size 428x240"),
     "sam-sizes": sam_sizes,
     "sam-quality": sam_quality,
-    "review-speed": review_speed,
-    "python-handover": python_handover,
     "street-python": street_python,
     "overlays": partial(images, "overlays", "draw"),
     "report-page": partial(images, "screenshots", "report"),

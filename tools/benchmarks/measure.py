@@ -7,9 +7,10 @@ import resource
 import subprocess
 import sys
 import time
-from typing import Any, NamedTuple
+from typing import IO, Any, NamedTuple
 
-FLOWCUT = os.environ.get("FLOWCUT", str(pathlib.Path(__file__).resolve().parents[2] / "flowcut"))
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+FLOWCUT = os.environ.get("FLOWCUT", str(ROOT / "flowcut"))
 
 
 class Cost(NamedTuple):
@@ -20,13 +21,16 @@ class Cost(NamedTuple):
 
 
 def flowcut(*arguments: object, program: str = FLOWCUT, environment: dict[str, str] | None = None) -> Cost:
+    return command([program, *map(str, arguments)], environment)
+
+
+def command(words: list[str], environment: dict[str, str] | None = None, log: IO[str] | None = None) -> Cost:
     """Ends the benchmark when the command fails."""
-    command = [program, *map(str, arguments)]
     start = time.monotonic()
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL, env=environment) as process:
+    with subprocess.Popen(words, stdout=log or subprocess.DEVNULL, stderr=log, env=environment) as process:
         _, status, used = os.wait4(process.pid, 0)
     if status != 0:
-        sys.exit(f"failed: {' '.join(command)}")
+        sys.exit(f"failed: {' '.join(words)}")
     return Cost(time.monotonic() - start, used.ru_utime + used.ru_stime, mebibytes(used))
 
 
@@ -37,8 +41,8 @@ def mebibytes(used: resource.struct_rusage) -> float:
 
 def result(*arguments: object) -> dict[str, Any]:
     """What a command prints with --json."""
-    command = [FLOWCUT, *map(str, arguments), "--json"]
-    process = subprocess.run(command, stdout=subprocess.PIPE, text=True)
+    words = [FLOWCUT, *map(str, arguments), "--json"]
+    process = subprocess.run(words, stdout=subprocess.PIPE, text=True)
     if process.returncode != 0:
-        sys.exit(f"failed: {' '.join(command)}")
+        sys.exit(f"failed: {' '.join(words)}")
     return json.loads(process.stdout.splitlines()[-1])

@@ -11,15 +11,41 @@ import cv2
 import numpy as np
 import torch
 from PIL import Image
+from transformers import Sam2VideoModel, Sam2VideoProcessor
 
+from benchmark_runs import SAM
 from measure import flowcut
-from transformers_speed import follow, load_tracker
 
 # The first frames of an occlusion, of a thin object, and of two people who look alike.
 EXCERPTS = {"libby": 12, "bmx-trees": 24, "judo": 18}
 # Enough to fill SAM's memory.
 FRAMES = 9
 SETTINGS = {"fast": [], "full": ["--set=outline.fullQuality=true"]}
+
+
+def load_tracker() -> tuple[Sam2VideoProcessor, Sam2VideoModel]:
+    return Sam2VideoProcessor.from_pretrained(SAM), Sam2VideoModel.from_pretrained(SAM)
+
+
+@torch.inference_mode()
+def follow(
+    tracker: tuple[Sam2VideoProcessor, Sam2VideoModel], images: list[np.ndarray], first: np.ndarray
+) -> list[np.ndarray]:
+    """The label image of each frame, from that of the first. A pixel goes to the object that is surest of it."""
+    processor, model = tracker
+    objects = [int(number) for number in np.unique(first) if 0 < number < 255]
+    numbers = np.array(objects)
+    video = [Image.fromarray(image) for image in images]
+    session = processor.init_video_session(video=video, inference_device="cpu", dtype=torch.float32)
+    processor.add_inputs_to_inference_session(
+        inference_session=session, frame_idx=0, obj_ids=objects, input_masks=[first == one for one in objects]
+    )
+    labels = []
+    for output in model.propagate_in_video_iterator(session, start_frame_idx=0):
+        masks = processor.post_process_masks([output.pred_masks], original_sizes=[list(first.shape)], binarize=False)
+        logits = masks[0][:, 0].numpy()
+        labels.append(np.where(logits.max(0) > 0, numbers[logits.argmax(0)], 0))
+    return labels
 
 
 def write_excerpt(clips: Path, clip: str, out: Path) -> None:
