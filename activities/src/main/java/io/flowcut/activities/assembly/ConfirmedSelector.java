@@ -91,7 +91,7 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
                         .map(same -> new LabelSorter.Copy(
                                 tracksOfCopy.orElseThrow().of(id, progress).tracks(),
                                 same.coverage().frames()));
-                AssemblyConfig ofVideo = run.labelledBy(video).hasDetector() ? config.forDetections() : config;
+                AssemblyConfig ofVideo = run.labelledBy(video).hasConfidences() ? config.forDetections() : config;
                 TrackFile.Labels labels = tracks.of(id, progress);
                 LabelSorter sorter = new LabelSorter(
                         video,

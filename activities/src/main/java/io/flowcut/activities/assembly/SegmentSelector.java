@@ -92,7 +92,7 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                 }
                 Provenance method = run.labelledBy(source);
                 SegmentFilter filter = new SegmentFilter(
-                        method.hasDetector() ? request.config().forDetections() : request.config(),
+                        method.hasConfidences() ? request.config().forDetections() : request.config(),
                         method.has(Provenance.Source.PROMPTS));
                 WholeFrames frames = new WholeFrames(
                         source, tracks.map(all -> all.of(videoId, progress)).orElse(TrackFile.Labels.NONE), filter);

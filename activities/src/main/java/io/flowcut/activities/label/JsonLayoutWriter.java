@@ -82,7 +82,7 @@ final class JsonLayoutWriter {
                 FileSystem.Draft segments = output.stage(OutputNames.SEGMENTS)) {
             try (YouTubeVisWriter writer =
                     header.begin("labels", new DigestOutputStream(annotations.stream(), digest))) {
-                if (Provenance.of(header.labelledBy()).hasDetector()) {
+                if (Provenance.of(header.labelledBy()).hasConfidences()) {
                     writer.keepConfidences();
                 }
                 writeVideos(writer);

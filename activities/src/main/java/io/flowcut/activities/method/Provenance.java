@@ -108,6 +108,11 @@ public final class Provenance {
         return proposers().stream().anyMatch(proposer -> proposer.source() == Source.SUPERVISED_NETWORK);
     }
 
+    /** Whether the score of each mask is the confidence of a detector or a trained model. */
+    public boolean hasConfidences() {
+        return hasDetector() || has(Source.TRAINED_MODEL);
+    }
+
     /** Whether a frame without labels shows no object: a detector has searched it, or the labels are a person's alone. */
     public boolean knowsBackground() {
         return hasDetector() || proposers().stream().allMatch(proposer -> proposer.source() == Source.PROMPTS);

@@ -14,7 +14,7 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * Makes tracks of a detector's tracklets. A track has one class, so a lasting change of the class begins a new track, while a flicker is overruled.
+ * Makes tracks of the tracklets of a detector or a trained model. A track has one class, so a lasting change of the class begins a new track, while a flicker is overruled.
  * The score of a track is the mean confidence of its detections.
  *
  * @param clock the time of each tracked frame, in {@linkplain TrackingRules#STEPS_A_SECOND steps}
@@ -108,13 +108,15 @@ record DetectedTracks(TrackingRules rules, IntToDoubleFunction clock, MaskSpill 
      * Drops the single detections that the frames just before and after contradict. Where a similar object vanishes just before or appears just after, it
      * may be the same one, which moves too fast to be linked.
      */
-    List<Track> withoutContradicted(List<Track> tracks, int frames) {
+    List<Fragment> withoutContradicted(List<Fragment> fragments, int frames) {
+        List<Track> tracks = fragments.stream().map(Fragment::track).toList();
         Map<Integer, List<Track>> ending =
                 tracks.stream().collect(Collectors.groupingBy(one -> one.span().end()));
         Map<Integer, List<Track>> beginning =
                 tracks.stream().collect(Collectors.groupingBy(one -> one.span().first()));
-        List<Track> kept = new ArrayList<>();
-        for (Track track : tracks) {
+        List<Fragment> kept = new ArrayList<>();
+        for (Fragment fragment : fragments) {
+            Track track = fragment.track();
             int frame = track.span().first();
             boolean contradicted = track.masks().size() == 1
                     && hasNeighbours(frame, frames)
@@ -126,7 +128,7 @@ record DetectedTracks(TrackingRules rules, IntToDoubleFunction clock, MaskSpill 
             if (contradicted) {
                 tally.contradicted++;
             } else {
-                kept.add(track);
+                kept.add(fragment);
             }
         }
         return kept;

@@ -15,6 +15,9 @@ record DistinctDetections(TrackingRules rules, DetectionTally tally) {
     /** The share of a mask that must be covered for it to be inside others, or to be filled by them. */
     private static final double COVERED = 0.7;
 
+    /** The same for the candidates of tiled inference, which has many duplicates and parts. */
+    private static final double COVERED_CANDIDATE = 0.6;
+
     /** The IoU above which masks of different classes are one object, such as a car that is also called a truck. */
     private static final double SAME_OBJECT = 0.9;
 
@@ -29,7 +32,7 @@ record DistinctDetections(TrackingRules rules, DetectionTally tally) {
         List<FrameObject> kept = new ArrayList<>();
         for (FrameObject one : bestFirst) {
             int confident = rules.isConfident(one) ? 1 : 0;
-            if (isGroup(one, bestFirst)) {
+            if (rules.detections() && isGroup(one, bestFirst)) {
                 tally.groups += confident;
             } else if (isDuplicate(one, kept)) {
                 tally.duplicates += confident;
@@ -73,7 +76,7 @@ record DistinctDetections(TrackingRules rules, DetectionTally tally) {
                 covering.add(other.mask());
             }
         }
-        return covered(mask, covering) >= COVERED;
+        return covered(mask, covering) >= (rules.detections() ? COVERED : COVERED_CANDIDATE);
     }
 
     private static boolean isOfOneClass(FrameObject one, FrameObject other) {

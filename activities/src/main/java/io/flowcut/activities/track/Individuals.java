@@ -33,6 +33,7 @@ final class Individuals {
     /** A choice is doubtful if another one costs less than this more. */
     private static final double SURE = 1;
 
+    private final TrackingRules rules;
     private final int count;
     private final MaskSpill spill;
     private final List<Individual> known = new ArrayList<>();
@@ -58,7 +59,7 @@ final class Individuals {
         void add(Fragment fragment, boolean doubtful) {
             Track track = fragment.track();
             List<TrackMask> own = track.masks();
-            masks.add(doubtful ? own.get(0).doubted() : own.get(0));
+            masks.add(doubtful ? rules.doubted(own.get(0)) : own.get(0));
             own.subList(1, own.size()).forEach(masks::add);
             traits = traits.with(fragment.traits());
             scores += track.score() * own.size();
@@ -83,14 +84,15 @@ final class Individuals {
         }
     }
 
-    private Individuals(int count, MaskSpill spill) {
-        this.count = count;
+    private Individuals(TrackingRules rules, MaskSpill spill) {
+        this.rules = rules;
+        count = rules.count();
         this.spill = spill;
     }
 
-    /** At most so many tracks. */
-    static List<Track> of(List<Fragment> fragments, int count, MaskSpill spill) {
-        Individuals individuals = new Individuals(count, spill);
+    /** At most as many tracks as the rules count. */
+    static List<Track> of(List<Fragment> fragments, TrackingRules rules, MaskSpill spill) {
+        Individuals individuals = new Individuals(rules, spill);
         List<Fragment> pieces = fragments.stream()
                 .flatMap(one -> one.wayAndRest(spill).stream())
                 .toList();

@@ -10,7 +10,6 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.MaskSpill;
-import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
@@ -20,7 +19,6 @@ import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.config.MatchingConfig;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,12 +32,6 @@ import org.jspecify.annotations.Nullable;
  * of the frames between them chained. {@link MaskInterpolation} then fills those frames.
  */
 final class KeyFrameTracking {
-    /** Share of a mask that better detections of its class must cover for it to be a duplicate. */
-    private static final double COVERED = 0.6;
-
-    /** IoU above which detections of different classes are one object. */
-    private static final double SAME_OBJECT = 0.7;
-
     private final MatchingConfig config;
     private final MaskSpill spill;
     private final Tracker tracker;
@@ -50,7 +42,7 @@ final class KeyFrameTracking {
 
     private final List<Integer> keys = new ArrayList<>();
 
-    /** The time of each key frame, in the unit of the gaps of the settings. */
+    /** The time of each key frame, as for {@link TrackBuilder}. */
     private final IntToDoubleFunction clock;
 
     private final DistinctDetections detections;
@@ -87,9 +79,9 @@ final class KeyFrameTracking {
                 ? key -> TrackingRules.STEPS_A_SECOND * seconds.applyAsDouble(keys.get(Math.min(key, keys.size() - 1)))
                 : key -> key;
         detections = new DistinctDetections(rules, tally);
-        this.config = rules.inTrackedFrames(config);
+        this.config = config;
         this.spill = spill;
-        tracker = new Tracker(this.config, rules, count, spill, clock, tally);
+        tracker = new Tracker(config, rules, count, spill, clock, tally);
         this.rules = rules;
         given = new TrackSheet(spill);
     }
@@ -137,30 +129,7 @@ final class KeyFrameTracking {
     }
 
     private List<FrameObject> objects(FrameObjects frame) {
-        if (rules.detections()) {
-            return detections.process(frame.objects());
-        }
-        return rules.prompts() || rules.individuals() ? frame.objects() : distinct(frame.objects());
-    }
-
-    /** Leaves out second detections of an object, and those of a part or a group of objects. */
-    private static List<FrameObject> distinct(List<FrameObject> objects) {
-        List<FrameObject> bestFirst = new ArrayList<>(objects);
-        bestFirst.sort(Comparator.comparingDouble(FrameObject::score).reversed());
-        List<FrameObject> kept = new ArrayList<>();
-        for (FrameObject one : bestFirst) {
-            long covered = 0;
-            for (FrameObject better : kept) {
-                if (Objects.equals(one.category(), better.category())
-                        || one.mask().iou(better.mask()) > SAME_OBJECT) {
-                    covered += Rle.intersection(one.mask(), better.mask());
-                }
-            }
-            if (covered < COVERED * one.mask().area()) {
-                kept.add(one);
-            }
-        }
-        return kept;
+        return rules.prompts() || rules.individuals() ? frame.objects() : detections.process(frame.objects());
     }
 
     /**

@@ -109,12 +109,6 @@ public record MaskInterpolation(
         return filled;
     }
 
-    private static boolean standsAlone(List<TrackMask> masks, int index) {
-        int frame = masks.get(index).frame();
-        return (index == 0 || masks.get(index - 1).frame() < frame - 1)
-                && (index == masks.size() - 1 || masks.get(index + 1).frame() > frame + 1);
-    }
-
     private boolean isFilled(TrackMask before, TrackMask after) {
         return steps(before, after) <= maxGap
                 && (!rules.detections() || TrackingRules.isBrief(clock, before.frame(), after.frame()));
@@ -164,11 +158,7 @@ public record MaskInterpolation(
             int index = TrackMask.before(seen, key + 1);
             TrackMask before = index > 0 ? seen.get(index - 1) : null;
             TrackMask after = index < seen.size() ? seen.get(index) : null;
-            // An object that jumps about was elsewhere between two masks that both stand alone.
-            if (before != null
-                    && after != null
-                    && isFilled(before, after)
-                    && !(rules.keepsUnlinked() && standsAlone(seen, index - 1) && standsAlone(seen, index))) {
+            if (before != null && after != null && isFilled(before, after)) {
                 blend(owner, before, after);
                 return;
             }

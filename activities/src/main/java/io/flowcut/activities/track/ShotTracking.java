@@ -48,7 +48,7 @@ final class ShotTracking implements AutoCloseable {
     private final TrackSheet given;
 
     /**
-     * @param seconds the time of each frame of the view; only a detector's tracking reads it
+     * @param seconds the time of each frame of the view; only the tracking of detections reads it
      * @param records the masks of the view's frames; closed with this
      * @param motions opens the motion of these frames
      */
@@ -64,7 +64,7 @@ final class ShotTracking implements AutoCloseable {
         this.view = view;
         this.seconds = seconds;
         this.config = config;
-        this.rules = rules.under(config);
+        this.rules = rules;
         this.count = count;
         this.spill = spill;
         this.records = records;
@@ -99,7 +99,7 @@ final class ShotTracking implements AutoCloseable {
         return families.isEmpty() ? tracks : Lineage.carry(tracks, families);
     }
 
-    /** Present for a detector, once all shots are processed. */
+    /** Present for a detector or a trained model, once all shots are processed. */
     Optional<DetectionCounts> detections() {
         return Optional.of(tally.counts()).filter(any -> rules.detections());
     }
@@ -112,7 +112,9 @@ final class ShotTracking implements AutoCloseable {
 
     private List<Track> fromAllFrames(FrameRange shot, Consumer<Segment> sink, StepProgress progress) {
         SegmentBuilder segments = new SegmentBuilder(config, segment -> sink.accept(view.inWhole(segment)));
-        Tracker tracker = new Tracker(config, rules, count, spill);
+        IntToDoubleFunction clock = frame ->
+                TrackingRules.STEPS_A_SECOND * seconds.applyAsDouble(Math.min(shot.first() + frame, shot.end() - 1));
+        Tracker tracker = new Tracker(config, rules, count, spill, clock, tally);
         for (int t = shot.first(); t < shot.end(); t++) {
             FrameObjects frame = usable(codec.decode(records.next()));
             segments.add(frame);
@@ -156,8 +158,7 @@ final class ShotTracking implements AutoCloseable {
 
     private FrameObjects usable(FrameObjects frame) {
         FrameObjects visible = view.visible(frame.from(rules.weakestMask(config)));
-        // A person's labels and a detector's masks stay as they are.
-        return rules.prompts() || rules.hasOwnMasks() ? visible : DistantParts.divide(visible);
+        return rules.keepsMasksWhole() ? visible : DistantParts.divide(visible);
     }
 
     @Override

@@ -68,7 +68,6 @@ public final class TrackBuilder {
     private final DetectedTracks detected;
     private final List<Tracklet> tracklets = new ArrayList<>();
     private final List<Fragment> finished = new ArrayList<>();
-    private final UnlinkedObjects unlinked = new UnlinkedObjects();
     private final Map<Identity, Tracklet> identified = new HashMap<>();
     private final NavigableMap<Integer, Homography> camera = new TreeMap<>();
     private int frames;
@@ -84,7 +83,7 @@ public final class TrackBuilder {
         this(config, rules, spill, frame -> frame, new DetectionTally());
     }
 
-    /** @param clock the time of each frame that was added, in the unit of the gaps of the settings */
+    /** @param clock the time of each frame that was added, in {@linkplain TrackingRules#STEPS_A_SECOND steps}; it matters only for detections */
     TrackBuilder(
             MatchingConfig config,
             TrackingRules rules,
@@ -96,15 +95,21 @@ public final class TrackBuilder {
         this.config = config;
         this.rules = rules;
         this.spill = spill;
-        linker = rules.detections()
+        linker = rules.linksByTime()
                 ? new FrameLinker<>(
                         (frame, later) ->
-                                later - frame <= config.maxGap() && TrackingRules.isBrief(clock, frame, later),
-                        rules.hasOwnMasks() ? LEAST_FOR_MASKS : FrameLinker.LEAST_LIKENESS)
+                                later - frame <= rules.maxGap(config) && TrackingRules.isBrief(clock, frame, later),
+                        rules.input() == TrackingRules.Input.DETECTED_MASKS
+                                ? LEAST_FOR_MASKS
+                                : FrameLinker.LEAST_LIKENESS)
                 : new FrameLinker<>(config.maxGap());
         crossings = new Crossings(rules.individuals());
         joiner = new TrackletLinker(
-                config.relinkGap(), rules, clock, frame -> Objects.requireNonNull(camera.get(frame)));
+                config.relinkGap(),
+                rules,
+                rules.linksByTime() ? clock : frame -> frame,
+                frame -> Objects.requireNonNull(camera.get(frame)),
+                tally);
     }
 
     /**
@@ -134,7 +139,7 @@ public final class TrackBuilder {
             Link<Tracklet> link = linker.link(owner, one.cells());
             owner.see(
                     frames,
-                    rules.detections() ? withRecentEmbedding(one.object(), owner) : one.object(),
+                    rules.linksByTime() ? withRecentEmbedding(one.object(), owner) : one.object(),
                     one.cells(),
                     frames == 0 ? 1 : link.stability());
             if (one.object().identity() != null) {
@@ -145,7 +150,7 @@ public final class TrackBuilder {
         }
         crossings.add(frames, open);
         frames++;
-        int reach = WATCHED + rules.mostFrames(joiner.longestGap()) + config.maxGap() + COMPARED;
+        int reach = WATCHED + rules.mostFrames(joiner.longestGap()) + rules.maxGap(config) + COMPARED;
         if (frames - camera.firstKey() == reach + WINDOW) {
             link(frames - WATCHED);
             settle(frames - reach);
@@ -256,8 +261,6 @@ public final class TrackBuilder {
             } else if (one.seen() >= fewestFrames() && score >= config.minTrackScore() && isConfident(one)) {
                 Track track = new Track(finished.size() + 1, score, one.masks(), one.named());
                 finished.add(new Fragment(track, one.settledTraits(), one.settledActivity()));
-            } else if (rules.keepsUnlinked() && one.meanMaskScore() >= rules.confident()) {
-                unlinked.add(new Track(1, one.meanMaskScore(), one.masks(), one.named()));
             }
             one.sightings().clear();
         }
@@ -268,11 +271,10 @@ public final class TrackBuilder {
 
     private boolean isConfident(Tracklet tracklet) {
         return switch (rules.input()) {
-            case KEY_FRAMES, DETECTED_MASKS, DETECTED_BOXES, SMALL_OBJECTS ->
+            case KEY_FRAMES, DETECTED_MASKS, DETECTED_BOXES, PROPAGATED, SMALL_OBJECTS, INDIVIDUALS ->
                 tracklet.bestMaskScore() >= rules.confident();
-            // Over all frames, most false objects would be confident once.
-            case INDIVIDUALS, PROPAGATED -> tracklet.meanMaskScore() >= rules.confident();
-            case EVERY_FRAME, PROMPTS, BLOBS -> true;
+            case EVERY_FRAME -> !rules.detections() || tracklet.bestMaskScore() >= rules.confident();
+            case PROMPTS, BLOBS -> true;
         };
     }
 
@@ -289,14 +291,13 @@ public final class TrackBuilder {
                 .stream()
                         .filter(one -> one.track().score() >= config.minTrackScore())
                         .toList();
-        List<Track> linked = rules.count() > 0
-                ? Individuals.of(kept, rules.count(), spill)
-                : kept.stream().map(Fragment::track).toList();
         if (rules.detections()) {
-            return ranked(detected.withoutContradicted(linked, frames));
+            kept = detected.withoutContradicted(kept, frames);
         }
-        Stream<Track> others = unlinked.kept(linked, frames).filter(track -> track.score() >= config.minTrackScore());
-        return ranked(Stream.concat(linked.stream(), others).toList());
+        return ranked(
+                rules.count() > 0
+                        ? Individuals.of(kept, rules, spill)
+                        : kept.stream().map(Fragment::track).toList());
     }
 
     /** Numbers tracks from the best one on. */

@@ -18,10 +18,6 @@ final class Tracker {
     private final ObjectCount count;
     private final List<TrackBuilder> builders;
 
-    Tracker(MatchingConfig config, TrackingRules rules, ObjectCount count, MaskSpill spill) {
-        this(config, rules, count, spill, frame -> frame, new DetectionTally());
-    }
-
     /** @param clock as for {@link TrackBuilder} */
     Tracker(
             MatchingConfig config,
@@ -31,7 +27,7 @@ final class Tracker {
             IntToDoubleFunction clock,
             DetectionTally tally) {
         this.count = count;
-        builders = Stream.generate(() -> new TrackBuilder(config, rules, spill, clock, tally))
+        builders = Stream.generate(() -> new TrackBuilder(rules.limits(config), rules, spill, clock, tally))
                 .limit(count.groups())
                 .toList();
     }

@@ -2,8 +2,8 @@ package io.flowcut.activities.track;
 
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Scores;
+import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.config.MatchingConfig;
-import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.Settings;
 import java.util.Map;
 import java.util.Set;
@@ -16,12 +16,12 @@ import java.util.function.IntToDoubleFunction;
  * @param parts what it means when an object comes apart
  * @param count the individuals that the user has counted, in each region; 0 if that is not known
  * @param confident the score that a network's masks need to make a track. Weaker ones continue tracks, in both directions of time (after ByteTrack)
- * @param keepsUnlinked whether confident objects get tracks however short these are ({@link UnlinkedObjects})
+ * @param detections whether the objects are the results of a detector or a trained model. Each confident one reaches the labels, with its class and confidence
  */
-public record TrackingRules(
-        Input input, int scorePower, Parts parts, int count, double confident, boolean keepsUnlinked) {
+public record TrackingRules(Input input, int scorePower, Parts parts, int count, double confident, boolean detections) {
     public static final TrackingRules EVERY_FRAME = of(Input.EVERY_FRAME);
     public static final TrackingRules KEY_FRAMES = of(Input.KEY_FRAMES);
+    public static final TrackingRules DETECTED_MASKS = of(Input.DETECTED_MASKS);
     public static final TrackingRules PROPAGATED = of(Input.PROPAGATED);
     public static final TrackingRules SMALL_OBJECTS = of(Input.SMALL_OBJECTS);
     public static final TrackingRules INDIVIDUALS = of(Input.INDIVIDUALS);
@@ -54,9 +54,9 @@ public record TrackingRules(
 
     /** The rules of the default's proposers, with which releases have stored tracks under keys that do not name them. Any change of them gives another key. */
     private static final Set<String> UNKEYED = Set.of(
-            "TrackingRules[input=EVERY_FRAME, scorePower=2, parts=OCCLUDED, count=0, confident=0.5, keepsUnlinked=false]",
-            "TrackingRules[input=SMALL_OBJECTS, scorePower=1, parts=SEPARATE, count=0, confident=0.5, keepsUnlinked=false]",
-            "TrackingRules[input=BLOBS, scorePower=1, parts=DIVIDED, count=0, confident=0.5, keepsUnlinked=false]");
+            "TrackingRules[input=EVERY_FRAME, scorePower=2, parts=OCCLUDED, count=0, confident=0.5, detections=false]",
+            "TrackingRules[input=SMALL_OBJECTS, scorePower=1, parts=SEPARATE, count=0, confident=0.5, detections=false]",
+            "TrackingRules[input=BLOBS, scorePower=1, parts=DIVIDED, count=0, confident=0.5, detections=false]");
 
     /** What the tracker gets. */
     public enum Input {
@@ -64,11 +64,11 @@ public record TrackingRules(
         EVERY_FRAME,
         /** Masks that may overlap, in some frames. The tracker fills the frames between them. */
         KEY_FRAMES,
-        /** A detector's masks, in some or all frames. Each confident one reaches the labels as it is. */
+        /** The masks of a detector or a trained model, in some or all frames. */
         DETECTED_MASKS,
         /** The masks that SAM has made of a detector's boxes. Those of one class are made disjoint. */
         DETECTED_BOXES,
-        /** Like {@link #KEY_FRAMES}, with the frames between them too, whose masks come from those key frames and share their mistakes. */
+        /** A trained model's masks in every frame. Those between its key frames come from these, and share their mistakes. */
         PROPAGATED,
         /** Key frames of objects that the flow has missed or merged, so that their own velocity counts too. */
         SMALL_OBJECTS,
@@ -81,13 +81,12 @@ public record TrackingRules(
     }
 
     private static TrackingRules of(Input input) {
-        return new TrackingRules(input, 1, Parts.SEPARATE, 0, CONFIDENT, /* keepsUnlinked= */ false);
+        return new TrackingRules(input, 1, Parts.SEPARATE, 0, CONFIDENT, /* detections= */ false);
     }
 
     /** @param masks whether the detector gives masks, and not only boxes */
     public static TrackingRules ofDetector(boolean masks, double minScore) {
-        Input input = masks ? Input.DETECTED_MASKS : Input.DETECTED_BOXES;
-        return new TrackingRules(input, 1, Parts.SEPARATE, 0, minScore, /* keepsUnlinked= */ false);
+        return of(masks ? Input.DETECTED_MASKS : Input.DETECTED_BOXES).keepingDetections(minScore);
     }
 
     /** The confidence that a quality score stands for, on a scale on which a detector's minimum score is one half. */
@@ -99,42 +98,30 @@ public record TrackingRules(
     }
 
     public TrackingRules joiningParts() {
-        return new TrackingRules(input, scorePower, Parts.OCCLUDED, count, confident, keepsUnlinked);
+        return new TrackingRules(input, scorePower, Parts.OCCLUDED, count, confident, detections);
     }
 
     public TrackingRules dividing() {
-        return new TrackingRules(input, scorePower, Parts.DIVIDED, count, confident, keepsUnlinked);
+        return new TrackingRules(input, scorePower, Parts.DIVIDED, count, confident, detections);
     }
 
     public TrackingRules withScorePower(int power) {
-        return new TrackingRules(input, power, parts, count, confident, keepsUnlinked);
+        return new TrackingRules(input, power, parts, count, confident, detections);
     }
 
     public TrackingRules counting(int individuals) {
-        return new TrackingRules(input, scorePower, parts, individuals, confident, keepsUnlinked);
+        return new TrackingRules(input, scorePower, parts, individuals, confident, detections);
     }
 
-    /** A user who lowers the threshold of a model's masks wants more objects, so that of its tracks falls in proportion. */
-    public TrackingRules withMinScore(double minScore) {
-        double share = Math.min(1, minScore / PredictionConfig.DEFAULT.minScore());
-        return new TrackingRules(input, scorePower, parts, count, share * CONFIDENT, keepsUnlinked);
-    }
-
-    public TrackingRules keepingUnlinked() {
-        return new TrackingRules(input, scorePower, parts, count, confident, /* keepsUnlinked= */ true);
-    }
-
-    /** A user who has counted the objects, or has asked for longer tracks, wants no short ones. */
-    TrackingRules under(MatchingConfig given) {
-        boolean keeps =
-                keepsUnlinked && count == 0 && given.minTrackFrames() <= MatchingConfig.DEFAULT.minTrackFrames();
-        return new TrackingRules(input, scorePower, parts, count, confident, keeps);
+    /** These rules for the results of a model, which reach the labels from a confidence on. */
+    public TrackingRules keepingDetections(double minScore) {
+        return new TrackingRules(input, scorePower, parts, count, minScore, /* detections= */ true);
     }
 
     /** What the key of the matching has of these rules. The count is left to {@link ObjectCount#identity}. */
     String identity() {
         String rules = counting(0).toString();
-        return UNKEYED.contains(rules) ? "" : " " + rules + (keepsUnlinked ? " " + UnlinkedObjects.VERSION : "");
+        return UNKEYED.contains(rules) ? "" : " " + rules;
     }
 
     boolean joinsParts() {
@@ -147,20 +134,26 @@ public record TrackingRules(
     }
 
     public boolean keyFrames() {
-        return input == Input.KEY_FRAMES
-                || input == Input.PROPAGATED
-                || usesVelocity()
-                || detections()
-                || prompts()
-                || individuals();
+        return input != Input.EVERY_FRAME;
     }
 
-    boolean detections() {
+    /** Whether the gaps of the settings count time, and not frames. */
+    boolean linksByTime() {
         return hasOwnMasks() || input == Input.DETECTED_BOXES;
     }
 
+    /** Whether no mask is divided into its distant parts. The masks of a CRF, and those that SAM makes of boxes, are not the model's own. */
+    boolean keepsMasksWhole() {
+        return prompts() || hasOwnMasks() || (detections && individuals());
+    }
+
+    /** Marks the place where a track may show another object. */
+    TrackMask doubted(TrackMask mask) {
+        return detections ? mask.doubtedDetection() : mask.doubted();
+    }
+
     boolean hasOwnMasks() {
-        return input == Input.DETECTED_MASKS;
+        return input == Input.DETECTED_MASKS || input == Input.PROPAGATED;
     }
 
     boolean isConfident(FrameObject object) {
@@ -169,7 +162,7 @@ public record TrackingRules(
 
     /** The score that a mask needs to be tracked. */
     double weakestMask(MatchingConfig config) {
-        return detections() ? confidence(config.minMaskScore(), confident) : config.minMaskScore();
+        return detections ? confidence(config.minMaskScore(), confident) : config.minMaskScore();
     }
 
     /** Whether a detector has found nothing between two of its frames for at most a second. */
@@ -179,7 +172,7 @@ public record TrackingRules(
 
     /** The most frames in so many steps of a gap. */
     int mostFrames(int steps) {
-        return detections() ? MOST_FRAMES_A_STEP * steps : steps;
+        return linksByTime() ? MOST_FRAMES_A_STEP * steps : steps;
     }
 
     public boolean individuals() {
@@ -204,8 +197,13 @@ public record TrackingRules(
             case PROMPTS -> 1;
             case SMALL_OBJECTS -> 2 * config.maxGap();
             case EVERY_FRAME, KEY_FRAMES, DETECTED_MASKS, DETECTED_BOXES, PROPAGATED, INDIVIDUALS, BLOBS ->
-                config.maxGap();
+                maxGap(config);
         };
+    }
+
+    /** The most frames from one mask of an object to the next that are linked at once. */
+    int maxGap(MatchingConfig config) {
+        return (input == Input.PROPAGATED ? KEY_FRAME_STEP : 1) * config.maxGap();
     }
 
     boolean needsEvidence() {
@@ -233,28 +231,12 @@ public record TrackingRules(
                 : given;
     }
 
-    /**
-     * The gaps and the length of a track are set in key frames. This gives them in the frames that are tracked. A detector's tracks are dropped for their
-     * length or their score only if the user has changed these limits.
-     */
-    MatchingConfig inTrackedFrames(MatchingConfig given) {
-        if (detections()) {
-            MatchingConfig usual = MatchingConfig.DEFAULT;
-            int shortest = given.minTrackFrames() != usual.minTrackFrames() ? given.minTrackFrames() : 1;
-            double lowest = given.minTrackScore() != usual.minTrackScore() ? given.minTrackScore() : 0;
-            return Settings.with(given, Map.of("minTrackFrames", shortest, "minTrackScore", lowest));
-        }
-        int step = input == Input.PROPAGATED ? KEY_FRAME_STEP : 1;
-        int shortest = given.minTrackFrames() == 1 ? 1 : step * given.minTrackFrames();
-        return Settings.with(
-                given,
-                Map.of(
-                        "maxGap",
-                        step * given.maxGap(),
-                        "relinkGap",
-                        step * given.relinkGap(),
-                        "minTrackFrames",
-                        shortest));
+    /** The tracks of detections are dropped for their length or their score only if the user has changed these limits. */
+    MatchingConfig limits(MatchingConfig given) {
+        return detections
+                ? Settings.withDefaults(
+                        given, MatchingConfig.DEFAULT, Map.of("minTrackFrames", 1, "minTrackScore", 0.0))
+                : given;
     }
 
     /**
@@ -262,7 +244,7 @@ public record TrackingRules(
      * mostly lost because its light has changed or it is partly occluded, so its colours count less.
      */
     int embeddingPower() {
-        return input == Input.PROPAGATED || hasOwnMasks() ? 2 : 4;
+        return hasOwnMasks() ? 2 : 4;
     }
 
     /** The frames in which one object may have two masks: between two key frames that the flow does not connect, it gets one from each. */

@@ -1,7 +1,6 @@
 package io.flowcut.activities.track;
 
 import io.flowcut.activities.objects.ColourHistogram;
-import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.MaskSpill;
@@ -40,9 +39,6 @@ final class Tracklet {
     /** Of each identity that it has, since when that holds. */
     private final Set<Integer> identified = new HashSet<>();
 
-    /** The sum of the scores of its masks, by their class. */
-    private final Map<String, Double> votes = new TreeMap<>();
-
     private boolean whole;
 
     /** The masks of earlier sightings, which nothing can change any more. They may leave memory. */
@@ -58,6 +54,9 @@ final class Tracklet {
     private double settledBest;
 
     private Traits settledTraits = Traits.NONE;
+
+    /** The sum of the scores of these, by their class; empty for detections. */
+    private final Map<String, Double> votes = new TreeMap<>();
 
     /** The classes that a detector gave to these, by the frames in which they begin. */
     private NavigableMap<Integer, String> settledClasses = new TreeMap<>();
@@ -82,14 +81,13 @@ final class Tracklet {
         Sighting sighting =
                 new Sighting(frame, found, stability, cells.area(), centre[0], centre[1], cells.isAlone(), false);
         sightings.merge(frame, sighting, Sighting::with);
-        vote(found, 1);
         if (found.identity() != null) {
             whole |= found.identity().whole();
             identified.add(found.identity().since());
         }
     }
 
-    /** The class that most of its masks have, with their share as its score; null where that is none. */
+    /** The class that most of its settled masks have, with their share as its score; null where that is none. */
     @Nullable
     TrackClass named() {
         double all = votes.values().stream().mapToDouble(Double::doubleValue).sum();
@@ -191,17 +189,11 @@ final class Tracklet {
     private List<Sighting> removeFrom(int frame) {
         List<Sighting> end = List.copyOf(sightings.tailMap(frame).values());
         sightings.tailMap(frame).clear();
-        end.forEach(sighting -> vote(sighting.object(), -1));
         return end;
     }
 
     private void put(Sighting sighting) {
         sightings.put(sighting.frame(), sighting);
-        vote(sighting.object(), 1);
-    }
-
-    private void vote(FrameObject object, int sign) {
-        votes.merge(Objects.requireNonNullElse(object.category(), ClassNames.NONE), sign * object.score(), Double::sum);
     }
 
     /** Notes that it may show another object from a frame on. */
@@ -220,15 +212,13 @@ final class Tracklet {
         for (Sighting sighting : old) {
             FrameObject object = sighting.object();
             TrackMask mask = new TrackMask(sighting.frame(), object.mask(), object.score());
-            if (rules.detections()) {
-                settled.add(sighting.doubtful() ? mask.doubtedDetection() : mask);
-                String name = Objects.requireNonNullElse(object.category(), ClassNames.NONE);
-                if (settledClasses.isEmpty()
-                        || !settledClasses.lastEntry().getValue().equals(name)) {
-                    settledClasses.put(sighting.frame(), name);
-                }
-            } else {
-                settled.add(sighting.doubtful() ? mask.doubted() : mask);
+            settled.add(sighting.doubtful() ? rules.doubted(mask) : mask);
+            String name = Objects.requireNonNullElse(object.category(), ClassNames.NONE);
+            if (!rules.detections()) {
+                votes.merge(name, object.score(), Double::sum);
+            } else if (settledClasses.isEmpty()
+                    || !settledClasses.lastEntry().getValue().equals(name)) {
+                settledClasses.put(sighting.frame(), name);
             }
             settledScore += object.score();
             settledBest = Math.max(settledBest, object.score());
@@ -345,9 +335,9 @@ final class Tracklet {
             }
             Rle mask = object.mask().or(other.object.mask());
             double score = Math.max(object.score(), other.object.score());
-            Embedding larger = (area >= other.area ? object : other.object).embedding();
-            FrameObject joined =
-                    new FrameObject(mask, score, ColourHistogram.ofCounts(counts)).with(null, null, larger);
+            FrameObject larger = area >= other.area ? object : other.object;
+            FrameObject joined = new FrameObject(mask, score, ColourHistogram.ofCounts(counts))
+                    .with(null, larger.category(), larger.embedding());
             double centreX = (area * x + other.area * other.x) / both;
             double centreY = (area * y + other.area * other.y) / both;
             return new Sighting(

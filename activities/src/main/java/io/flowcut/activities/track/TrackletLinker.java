@@ -41,7 +41,12 @@ import org.jspecify.annotations.Nullable;
  * @param clock the time of each frame, in the unit of the gap
  * @param camera the camera's motion from each frame to the next
  */
-record TrackletLinker(int relinkGap, TrackingRules rules, IntToDoubleFunction clock, IntFunction<Homography> camera) {
+record TrackletLinker(
+        int relinkGap,
+        TrackingRules rules,
+        IntToDoubleFunction clock,
+        IntFunction<Homography> camera,
+        DetectionTally tally) {
     /** Share of the usual area from which a sighting counts. */
     private static final double WHOLE = 1.0 / 3;
 
@@ -149,6 +154,7 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntToDoubleFunction cl
             if (!rules.prompts() && hasRival(earlier, later, tracklets)) {
                 later.tracklet.doubt(later.whole.firstKey());
             }
+            tally.duplicates += confidentPairs(earlier.tracklet, later.tracklet);
             earlier.tracklet.join(later.tracklet);
             earlier.describe();
             tracklets.remove(later);
@@ -161,6 +167,15 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntToDoubleFunction cl
         }
         return Stream.concat(tracklets.stream().map(one -> one.tracklet), single.stream())
                 .toList();
+    }
+
+    /** The frames in which both have a confident mask. Joining them unites these masks. */
+    private int confidentPairs(Tracklet one, Tracklet other) {
+        return (int) other.sightings().values().stream()
+                .filter(sighting -> rules.isConfident(sighting.object()))
+                .flatMap(sighting -> Stream.ofNullable(one.sightings().get(sighting.frame())))
+                .filter(sighting -> rules.isConfident(sighting.object()))
+                .count();
     }
 
     private double leastLikeness() {
@@ -226,22 +241,16 @@ record TrackletLinker(int relinkGap, TrackingRules rules, IntToDoubleFunction cl
         Set<Integer> meanwhile = earlier.whole
                 .subMap(later.whole.firstKey(), true, later.whole.lastKey(), true)
                 .keySet();
-        if (rules.detections()) {
-            // Two detections of one frame are never united, however small one of them is.
-            return !meanwhile.isEmpty()
-                    || !Collections.disjoint(
-                            earlier.tracklet.sightings().keySet(),
-                            later.tracklet.sightings().keySet());
+        if (rules.handover() > 0) {
+            // Two tracklets take turns in one object when its appearance flickers.
+            return meanwhile.stream().filter(later.whole::containsKey).count() > rules.handover();
         }
-        if (rules.handover() == 0) {
-            return !meanwhile.isEmpty();
-        }
-        // Two tracklets take turns in one object when its appearance flickers.
-        return meanwhile.stream()
-                .filter(later.whole::containsKey)
-                .skip(rules.handover())
-                .findAny()
-                .isPresent();
+        // Two detections of one frame are never united, however small one of them is.
+        return !meanwhile.isEmpty()
+                || (rules.detections()
+                        && !Collections.disjoint(
+                                earlier.tracklet.sightings().keySet(),
+                                later.tracklet.sightings().keySet()));
     }
 
     private static boolean isAtBorder(Sighting sighting) {

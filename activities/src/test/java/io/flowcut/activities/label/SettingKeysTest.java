@@ -230,8 +230,8 @@ class SettingKeysTest {
                         one,
                         one.dividing(),
                         one.withScorePower(3),
-                        one.withMinScore(0.1),
-                        one.keepingUnlinked(),
+                        one.keepingDetections(0.1),
+                        one.keepingDetections(0.5),
                         TrackingRules.KEY_FRAMES))
                 .map(key)
                 .doesNotHaveDuplicates();

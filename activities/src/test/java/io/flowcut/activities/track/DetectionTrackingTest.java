@@ -16,12 +16,14 @@ import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.video.DetectionCounts;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntToDoubleFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DetectionTrackingTest {
@@ -164,6 +166,45 @@ class DetectionTrackingTest {
 
         config = Settings.with(config, Map.of("minTrackScore", 0.4));
         assertThat(track(2, weak)).isEmpty();
+    }
+
+    @Test
+    void theIndividualsOfATrainedModelFollowTheSameRules() {
+        rules = TrackingRules.INDIVIDUALS.dividing().keepingDetections(0.5);
+        Rle far = Scene.box(90, 10, 8, 8);
+        IntFunction<List<FrameObject>> others = t -> switch (t) {
+            case 3 -> List.of(found("mouse", far, 0.9));
+            case 10, 11 -> List.of(found("fly", Scene.box(70, 50, 4, 4), 0.55));
+            case 15, 16, 17 -> List.of(found("mouse", far, 0.4));
+            default -> List.of();
+        };
+
+        List<Track> tracks = track(20, t -> {
+            FrameObject steady = found(t == 8 ? "rat" : "mouse", PERSON, t == 0 ? 0.6 : 0.4 + t / 50.0);
+            return Stream.concat(t == 5 ? Stream.empty() : Stream.of(steady), others.apply(t).stream())
+                    .toList();
+        });
+
+        assertThat(tracks).extracting(Track::className).containsExactly("mouse", "fly");
+        assertThat(tracks.get(0).masks()).hasSize(20).contains(new TrackMask(10, PERSON, 0.4 + 10 / 50.0));
+        assertThat(filled(tracks.get(0))).containsExactly(5);
+        assertThat(tracks.get(1).masks()).extracting(TrackMask::score).containsExactly(0.55, 0.55);
+        assertThat(tally.counts()).isEqualTo(new DetectionCounts(0, 0, 1, 1));
+    }
+
+    @Test
+    void theDefaultModelKeepsABriefResultAndCountsTheFramesInWhichAnObjectHasTwoMasks() {
+        rules = TrackingRules.PROPAGATED.keepingDetections(0.5);
+        FrameObject before = found("person", Scene.box(20, 10, 10, 50), 0.9);
+        FrameObject after = found("person", Scene.box(30, 10, 10, 50), 0.9);
+        FrameObject brief = found("bird", Scene.box(100, 10, 4, 4), 0.51);
+
+        List<Track> tracks =
+                track(20, t -> t < 9 ? List.of(before) : t > 10 ? List.of(after) : List.of(before, after, brief));
+
+        assertThat(tracks).extracting(track -> track.masks().size()).containsExactly(20, 2);
+        assertThat(tracks.get(1).masks()).contains(new TrackMask(9, brief.mask(), 0.51));
+        assertThat(tally.counts()).isEqualTo(new DetectionCounts(2, 0, 0, 0));
     }
 
     @Test

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class KeyFrameTrackingTest {
     private static final TrackingRules DETECTOR = TrackingRules.KEY_FRAMES;
+    private static final TrackingRules MODEL = TrackingRules.PROPAGATED.keepingDetections(0.5);
     private static final Embedding RED = Embedding.of(new float[] {1, 0.3f});
     private static final Embedding BLUE = Embedding.of(new float[] {0.3f, 1});
     private static final int STRIDE = 4;
@@ -237,7 +238,7 @@ class KeyFrameTrackingTest {
                         : person(Scene.box(28, 28, 20, 20), 0.9, lit));
 
         assertThat(track(DETECTOR, 97, 0, found)).hasSize(2);
-        assertThat(track(TrackingRules.PROPAGATED, 97, 0, found)).hasSize(1);
+        assertThat(track(MODEL, 97, 0, found)).hasSize(1);
     }
 
     @Test
@@ -245,44 +246,7 @@ class KeyFrameTrackingTest {
         FrameObject first = person(Scene.box(20, 20, 10, 30), 0.9, RED);
         FrameObject second = person(Scene.box(30, 20, 10, 30), 0.9, RED);
 
-        assertThat(track(TrackingRules.PROPAGATED, 97, 0, t -> t < 40 ? List.of(first) : List.of(first, second)))
+        assertThat(track(MODEL, 97, 0, t -> t < 40 ? List.of(first) : List.of(first, second)))
                 .hasSize(2);
-    }
-
-    @Test
-    void aLowerThresholdOfAModelGivesAWeakObjectItsTrack() {
-        IntFunction<List<FrameObject>> found = t -> List.of(person(Scene.box(10, 20), 0.45, RED));
-
-        assertThat(track(TrackingRules.PROPAGATED.withMinScore(0.3), 49, 0, found))
-                .isEmpty();
-        assertThat(track(TrackingRules.PROPAGATED.withMinScore(0.25), 49, 0, found))
-                .hasSize(1);
-    }
-
-    @Test
-    void whereAModelSeesEveryFrameOneConfidentMaskMakesNoTrack() {
-        IntFunction<List<FrameObject>> found = t -> List.of(
-                person(Scene.box(10, 20), t == 8 ? 0.7 : 0.4, RED),
-                person(Scene.box(60, 20), t == 8 ? 0.4 : 0.7, BLUE));
-
-        assertThat(track(DETECTOR, 49, 0, found)).hasSize(2);
-        assertThat(track(TrackingRules.PROPAGATED, 49, 0, found))
-                .singleElement()
-                .satisfies(track -> assertFollows(track, t -> Scene.box(60, 20)));
-    }
-
-    @Test
-    void aBriefObjectOfAModelIsKeptIfItIsSureAndOtherwiseTakenForAFlicker() {
-        FrameObject steady = person(Scene.box(10, 20), 0.9, RED);
-        for (double score : new double[] {0.6, 0.9}) {
-            FrameObject brief = person(Scene.box(60, 20), score, BLUE);
-
-            assertThat(track(
-                            TrackingRules.PROPAGATED.keepingUnlinked(),
-                            97,
-                            0,
-                            t -> t == 40 ? List.of(steady, brief) : List.of(steady)))
-                    .hasSize(score > 0.8 ? 2 : 1);
-        }
     }
 }

@@ -89,6 +89,11 @@ class PredictEndToEndTest {
                 .readTree(folder.resolve("out/annotations.json").toFile());
         assertThat(labels.path("info").path("labelled_by").asText()).isEqualTo("model");
         assertThat(labels.path("annotations")).hasSize(4);
+        assertThat(labels.at("/annotations/0/mask_scores")).hasSize(FRAMES);
+        assertThat(new ObjectMapper()
+                        .readTree(folder.resolve("out/run.json").toFile())
+                        .at("/videos/0/detections"))
+                .hasToString("{\"duplicates\":0,\"groups\":0,\"reclassified\":0,\"contradicted\":0}");
         assertThat(model.closed()).isTrue();
 
         int clips = model.clips();

@@ -69,8 +69,8 @@ public record AssemblyConfig(
         classes = classes == null ? "" : classes;
     }
 
-    /** The settings for the labels of a detector. Its confidences have a threshold of their own, so only a minimum score that the user has changed applies. */
+    /** The settings for the labels of a detector or a trained model. Its confidences have a threshold of their own, so only a minimum score that the user has changed applies. */
     public AssemblyConfig forDetections() {
-        return minScore == DEFAULT.minScore ? Settings.with(this, Map.of("minScore", 0.0)) : this;
+        return Settings.withDefaults(this, DEFAULT, Map.of("minScore", 0.0));
     }
 }

@@ -7,10 +7,12 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.lang.reflect.RecordComponent;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -132,6 +134,15 @@ public final class Settings {
                     ? invalid
                     : new IllegalStateException(config.getClass() + " cannot be built", e);
         }
+    }
+
+    /** A copy of a config record with other defaults. A named component keeps its value if the user has changed that. */
+    public static <T extends Record> T withDefaults(T config, T usual, Map<String, ?> defaults) {
+        Map<String, ?> unchanged = new HashMap<>(defaults);
+        Stream.of(config.getClass().getRecordComponents())
+                .filter(one -> !Objects.equals(AddedFields.value(one, config), AddedFields.value(one, usual)))
+                .forEach(one -> unchanged.remove(one.getName()));
+        return with(config, unchanged);
     }
 
     /** The words that a setting allows; none where any will do. */

@@ -37,7 +37,7 @@ public final class PackedDataset implements LabelledDataset {
     public PackedDataset(PackedFolder packed) {
         folder = packed.root();
         manifest = packed.manifest();
-        hasConfidences = Provenance.of(manifest.labelledBy()).hasDetector();
+        hasConfidences = Provenance.of(manifest.labelledBy()).hasConfidences();
         masks = new TableReader<>(packed.files(), folder, manifest, MaskRow.TABLE);
         frames = new TableReader<>(packed.files(), folder, manifest, FrameRow.TABLE);
     }
@@ -122,7 +122,8 @@ public final class PackedDataset implements LabelledDataset {
                         folder.resolve(OutputNames.PACKED),
                         "has other videos or classes than " + OutputNames.MASK_TABLE + "; label again");
             }
-            // annotations.json has the scores of single masks only in checked tracks, and in a detector's labels.
+            // annotations.json has the scores of single masks only in checked tracks, and in the labels of a detector
+            // or a trained model.
             track.add(
                     row.checked() || hasConfidences
                             ? row.mask()

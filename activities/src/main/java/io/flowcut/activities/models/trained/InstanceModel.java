@@ -5,6 +5,8 @@ import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Scores;
+import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +30,20 @@ public interface InstanceModel extends AutoCloseable {
             List<String> classes,
             boolean finalMasks,
             boolean ofScene,
-            boolean staged) {}
+            boolean staged) {
+        /** The confidence from which the results of a model with final masks reach the labels by default. */
+        private static final double CONFIDENT = 0.5;
+
+        /**
+         * The confidence from which its results reach the labels. Weaker ones only continue tracks.
+         *
+         * @param minScore the confidence below which results are dropped. A user who lowers it wants more objects, so the result falls in proportion
+         */
+        public double confident(double minScore) {
+            double share = Math.min(1, minScore / PredictionConfig.DEFAULT.minScore());
+            return Scores.unchecked(Math.max(minScore, finalMasks ? share * CONFIDENT : 0));
+        }
+    }
 
     /** The costly backbone and the cheap head of a model, for images of the model's size. Thread-safe. */
     interface Stages {

@@ -31,9 +31,6 @@ import java.util.function.UnaryOperator;
  * @param open loads it; the caller closes it
  */
 public record DetectorModel(DetectorCard card, String identity, List<ModelUse> uses, Supplier<Detector> open) {
-    /** The minimum score of a trained model that predicts boxes. */
-    private static final double CONFIDENT = 0.5;
-
     /** @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when there is no such model */
     public static DetectorModel find(DetectorConfig config, Networks networks) {
         return config.python()
@@ -60,8 +57,8 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
                     + " needs neighbouring frames, so it is no detector; run it with flowcut predict");
         }
         // Its graph resizes the images, so the side in the card is not used.
-        DetectorCard card = new DetectorCard(
-                summary.classes(), true, summary.finalMasks() ? CONFIDENT : PredictionConfig.DEFAULT.minScore(), 256);
+        DetectorCard card =
+                new DetectorCard(summary.classes(), true, summary.confident(PredictionConfig.DEFAULT.minScore()), 256);
         UnaryOperator<FrameObject> named =
                 one -> one.with(null, Objects.requireNonNullElse(one.category(), ClassNames.NONE), null);
         Supplier<Detector> open = () -> new TrainedDetector(model.open(), Detector.FLOOR, named);

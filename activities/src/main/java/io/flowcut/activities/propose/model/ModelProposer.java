@@ -102,19 +102,16 @@ public final class ModelProposer implements Proposer {
     /** A trained model has learned what belongs to one object, so two of its instances are never parts. */
     @Override
     public TrackingRules tracking() {
-        int count = all.fixed().count();
+        TrackingRules rules;
         if (findsIndividuals()) {
-            return TrackingRules.INDIVIDUALS.dividing().keepingUnlinked().counting(count);
+            rules = TrackingRules.INDIVIDUALS.dividing();
+        } else if (summary.staged()) {
+            rules = TrackingRules.PROPAGATED;
+        } else {
+            rules = inKeyFrames ? TrackingRules.DETECTED_MASKS : TrackingRules.EVERY_FRAME;
         }
-        if (summary.staged()) {
-            return TrackingRules.PROPAGATED
-                    .withMinScore(config.minScore())
-                    .keepingUnlinked()
-                    .counting(count);
-        }
-        return (inKeyFrames ? TrackingRules.KEY_FRAMES : TrackingRules.EVERY_FRAME)
-                .keepingUnlinked()
-                .counting(count);
+        return rules.keepingDetections(summary.confident(config.minScore()))
+                .counting(all.fixed().count());
     }
 
     @Override
