@@ -1,6 +1,8 @@
 package io.flowcut.activities.assembly;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
 import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
 import io.flowcut.activities.base.storage.FileSystem;
@@ -34,8 +36,8 @@ final class Reviews {
 
     private final Map<String, Estimate> estimates = new TreeMap<>();
 
-    /** By the SHA-256 of a video, from its first to its last labelled frame in any output. */
-    private final Map<String, FrameRange> labelled = new HashMap<>();
+    /** By the SHA-256 of a video, its labelled ranges in all outputs. */
+    private final ListMultimap<String, FrameRange> labelled = ArrayListMultimap.create();
 
     /** By the SHA-256 of a video. */
     private final Map<String, String> fingerprints = new HashMap<>();
@@ -54,8 +56,8 @@ final class Reviews {
                     CheckedTracks.forEach(files, folder, run.videos(), this::add);
                     searched.put(selection.labels(), run.searchedClasses());
                     run.videos()
-                            .forEach(video -> labelled.merge(
-                                    video.digest(), video.coverage().span(), FrameRanges::around));
+                            .forEach(video -> labelled.put(
+                                    video.digest(), video.coverage().span()));
                     run.videos()
                             .forEach(video -> fingerprints.putIfAbsent(
                                     video.digest(), video.footage().fingerprint()));
@@ -104,9 +106,11 @@ final class Reviews {
                 .toList();
     }
 
-    /** From the first to the last labelled frame of a video's content. */
-    FrameRange labelled(DatasetVideos.IndexedVideo video) {
-        return labelled.getOrDefault(video.digest(), new FrameRange(0, video.frames()));
+    /** The labelled ranges of a video's content, of which no two touch. */
+    List<FrameRange> labelled(DatasetVideos.IndexedVideo video) {
+        return labelled.containsKey(video.digest())
+                ? FrameRanges.with(labelled.get(video.digest()), List.of())
+                : List.of(new FrameRange(0, video.frames()));
     }
 
     /** Recognises the frames of a video in a file that was remuxed or has grown; empty where none was recorded. */

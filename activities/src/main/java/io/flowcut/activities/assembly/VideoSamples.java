@@ -11,6 +11,7 @@ import io.flowcut.activities.output.Thumbnails;
 import io.flowcut.activities.output.VideoEnds;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -30,7 +31,7 @@ final class VideoSamples {
     private final StepProgress compared;
     private final Reviews reviews;
     private final VideoSegments segments;
-    private boolean unreachable;
+    private volatile boolean unreachable;
 
     VideoSamples(Storage storage, Reviews reviews, VideoSegments segments, StepProgress progress) {
         this.reviews = reviews;
@@ -51,21 +52,24 @@ final class VideoSamples {
 
             @Override
             public Optional<VideoEnds> ends() {
-                return video.annotated()
+                return video.annotated() || !VideoEnds.areReachedBy(reviews.labelled(video), video.frames())
                         ? Optional.empty()
                         : read(() -> VideoEnds.of(
                                 storage, video.uri(), video.digest(), reviews.fingerprint(video), progress));
             }
 
             @Override
-            public Optional<Thumbnails> thumbnails() {
-                return read(() -> Thumbnails.of(
-                        storage,
-                        video.uri(),
-                        video.digest(),
-                        reviews.fingerprint(video),
-                        reviews.labelled(video),
-                        progress));
+            public List<Thumbnails> thumbnails() {
+                return reviews.labelled(video).stream()
+                        .flatMap(range -> read(() -> Thumbnails.of(
+                                        storage,
+                                        video.uri(),
+                                        video.digest(),
+                                        reviews.fingerprint(video),
+                                        range,
+                                        progress))
+                                .stream())
+                        .toList();
             }
 
             @Override

@@ -341,6 +341,14 @@ public final class VideoIdentities implements KnownVideos.Published {
     }
 
     @Override
+    public Map<String, FootageConfig> viewsAt(String input) {
+        Map<String, FootageConfig> views = new LinkedHashMap<>();
+        at(input)
+                .forEach(video -> views.put(video.id(), video.content().source().settings()));
+        return views;
+    }
+
+    @Override
     public boolean isSuccessor(String input) {
         return successors.contains(input);
     }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.output;
 
 import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.Lists;
 import io.flowcut.activities.output.Split.Video;
 import io.flowcut.activities.video.input.NaturalOrder;
 import java.util.Comparator;
@@ -8,6 +9,8 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -17,6 +20,9 @@ import java.util.regex.Pattern;
 final class Continuations {
     /** A file is compared with so many that follow it, since a recorder's cameras take turns in its folder. */
     private static final int NEIGHBOURS = 16;
+
+    /** The ends of so many videos are read side by side, and take about 20 MB. */
+    private static final int AT_A_TIME = 256;
 
     /** The chapters of a GoPro, as GH010042 and GH020042 or GOPR0042 and GP010042, and those of a DJI camera, as DJI_0042_001. */
     private static final Pattern CHAPTER = Pattern.compile(
@@ -49,17 +55,20 @@ final class Continuations {
         return List.copyOf(links);
     }
 
-    /** It holds the thumbnails of a few videos at a time. */
+    /** It holds the thumbnails of some videos at a time. */
     private static void linkNeighbours(List<Video> videos, Set<Link> links) {
         record Read(Video video, VideoEnds ends) {}
         Queue<Read> recent = EvictingQueue.create(NEIGHBOURS);
-        for (Video video : videos.size() < 2 ? List.<Video>of() : videos) {
-            video.reader().ends().ifPresent(ends -> {
-                recent.forEach(before -> before.ends
-                        .overlapWith(ends)
-                        .ifPresent(frames -> links.add(Link.at(before.video, video, before.video.frames() - frames))));
-                recent.add(new Read(video, ends));
-            });
+        for (List<Video> some : Lists.partition(videos.size() < 2 ? List.<Video>of() : videos, AT_A_TIME)) {
+            Map<String, Optional<VideoEnds>> read = Split.readAll(some, Split.Reader::ends);
+            some.forEach(video -> Objects.requireNonNull(read.get(video.content()))
+                    .ifPresent(ends -> {
+                        recent.forEach(before -> before.ends
+                                .overlapWith(ends)
+                                .ifPresent(frames ->
+                                        links.add(Link.at(before.video, video, before.video.frames() - frames))));
+                        recent.add(new Read(video, ends));
+                    }));
         }
     }
 }

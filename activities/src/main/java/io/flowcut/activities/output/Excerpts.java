@@ -47,6 +47,7 @@ final class Excerpts {
 
     private static final double ERROR_OF_ONE_PIXEL = 80;
 
+    /** A labelled range of a video. */
     private record Clip(Video video, Thumbnails thumbnails) {
         double rate() {
             return thumbnails.format().rate();
@@ -84,8 +85,10 @@ final class Excerpts {
      */
     static List<Link> among(List<Video> videos, Runnable alive) {
         Excerpts search = new Excerpts(alive);
-        for (Video video : videos.size() < 2 ? List.<Video>of() : videos) {
-            video.reader().thumbnails().ifPresent(thumbnails -> search.clips.add(new Clip(video, thumbnails)));
+        Map<String, List<Thumbnails>> ranges =
+                Split.readAll(videos.size() < 2 ? List.of() : videos, Split.Reader::thumbnails);
+        for (Video video : videos) {
+            ranges.getOrDefault(video.content(), List.of()).forEach(range -> search.clips.add(new Clip(video, range)));
         }
         Lists.partition(IntStream.range(0, search.clips.size()).boxed().toList(), BATCH)
                 .forEach(search::searchFor);
@@ -131,7 +134,10 @@ final class Excerpts {
             alive.run();
             byte[] image = images.apply(frame);
             index.forEachMatch(image, landmark -> {
-                if (landmark.video == video) {
+                if (clips.get(landmark.video)
+                        .video()
+                        .content()
+                        .equals(clips.get(video).video().content())) {
                     return;
                 }
                 // Frames without times, or with wrong ones, match one by one whatever the rates are.

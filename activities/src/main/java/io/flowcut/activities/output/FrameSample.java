@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public record FrameSample(byte[] levels) {
 
     private static final Logger LOG = LoggerFactory.getLogger(FrameSample.class);
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final int SIDE = 16;
     private static final int CELLS = SIDE * SIDE;
 
@@ -39,9 +39,17 @@ public record FrameSample(byte[] levels) {
     static final int MEAN_ERROR = 3;
 
     public static FrameSample of(int frames, IntFunction<RgbImage> reader) {
+        return ofThumbnails(frames, frame -> thumbnail(reader.apply(frame)));
+    }
+
+    static StepKey key(String digest) {
+        return StepKey.of("frame sample", VERSION).input(digest);
+    }
+
+    static FrameSample ofThumbnails(int frames, IntFunction<byte[]> thumbnails) {
         ByteArrayOutputStream levels = new ByteArrayOutputStream();
         for (int frame : List.of(0, frames / 2, frames - 1)) {
-            levels.writeBytes(thumbnail(reader.apply(frame)));
+            levels.writeBytes(thumbnails.apply(frame));
         }
         return new FrameSample(levels.toByteArray());
     }
@@ -49,9 +57,9 @@ public record FrameSample(byte[] levels) {
     /** That of a labelled video, which the store remembers. Empty where the video is gone, has changed, or may not be read. */
     public static Optional<FrameSample> of(
             Storage storage, String uri, String digest, String fingerprint, StepProgress progress) {
-        return remembered(storage, StepKey.of("frame sample", VERSION).input(digest), FrameSample.class, () -> {
+        return remembered(storage, key(digest), FrameSample.class, () -> {
             VideoInfo video = listed(storage, uri, digest, fingerprint, progress);
-            try (FrameSource frames = VideoIndex.open(video, storage)) {
+            try (FrameSource frames = VideoIndex.open(video, storage, Thumbnails.DECODED)) {
                 return of(video.frames(), frames::read);
             }
         });

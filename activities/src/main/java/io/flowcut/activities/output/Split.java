@@ -5,6 +5,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.graph.Traverser;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.Markdown;
@@ -21,8 +22,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -67,15 +70,15 @@ public final class Split {
     public record Video(
             String content, String uri, int frames, boolean hasObjects, Optional<String> side, Reader reader) {}
 
-    /** Reads more of a video, where the split needs that. What it gives is empty where the frames cannot be read. */
+    /** Reads more of a video, where the split needs that. Several threads read other videos at the same time. What it gives is empty where the frames cannot be read. */
     public interface Reader {
         Optional<FrameSample> sample();
 
         /** Only of a video that FlowCut has labelled. */
         Optional<VideoEnds> ends();
 
-        /** From the first to the last frame that was labelled of this content. */
-        Optional<Thumbnails> thumbnails();
+        /** Those of each range that was labelled of this content. */
+        List<Thumbnails> thumbnails();
 
         IntStream framesWithObjects();
     }
@@ -116,8 +119,9 @@ public final class Split {
             return placements;
         }
         List<Video> distinct = oneOfEachContent(videos);
-        List<Link> copies = copies(distinct);
+        // This comes first, since it decodes the frames that the search for copies needs too.
         List<Link> parts = parts(distinct);
+        List<Link> copies = copies(distinct);
         List<Group> groups = joined(groups(videos, copies), parts).stream()
                 .map(group -> withoutTests(group, placements))
                 .toList();
@@ -343,8 +347,9 @@ public final class Split {
                 continue;
             }
             List<Sampled> sampled = new ArrayList<>();
+            Map<String, Optional<FrameSample>> samples = readAll(ofOneLength, Reader::sample);
             for (Video video : ofOneLength) {
-                Optional<FrameSample> sample = video.reader().sample();
+                Optional<FrameSample> sample = Objects.requireNonNull(samples.get(video.content()));
                 sample.ifPresent(frames -> sampled.add(new Sampled(video, frames, frames.mean())));
                 unread += sample.isEmpty() && video.hasObjects() ? 1 : 0;
             }
@@ -356,6 +361,13 @@ public final class Split {
                     Markdown.count(unread, "video"));
         }
         return links;
+    }
+
+    /** Reads something of each video, on all cores, and returns it by the videos' contents. */
+    static <T> Map<String, T> readAll(Collection<Video> videos, Function<Reader, T> read) {
+        Map<String, T> all = new ConcurrentHashMap<>();
+        Parallel.onAllCores(videos, video -> all.put(video.content(), read.apply(video.reader())));
+        return all;
     }
 
     private static void linkSimilar(List<Sampled> videos, List<Link> links) {

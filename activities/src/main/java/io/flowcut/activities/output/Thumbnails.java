@@ -17,6 +17,7 @@ import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class Thumbnails {
     private static final int PAGE_FRAMES = 1024;
 
     /** Frames are decoded with at most so many pixels on a side. */
-    private static final int DECODED = 256;
+    static final int DECODED = 256;
 
     /** @param rate frames a second */
     public record Format(FrameSize size, double rate) {}
@@ -77,9 +78,32 @@ public final class Thumbnails {
             Map<String, ArtifactRef> stored = new HashMap<>(store.findAll(keys));
             if (stored.size() < keys.size()) {
                 try (FrameSource source = VideoIndex.open(video.get(), storage, DECODED)) {
+                    boolean allAtOnce =
+                            keys.size() == 1 && range.size() == video.get().frames();
+                    List<byte[]> small = new ArrayList<>();
+                    IntFunction<RgbImage> reader = frame -> {
+                        progress.finished(0);
+                        RgbImage image = source.read(frame);
+                        if (allAtOnce) {
+                            small.add(FrameSample.thumbnail(image));
+                        }
+                        return image;
+                    };
                     for (int page = 0; page < keys.size(); page++) {
                         FrameRange frames = frames(range, page);
-                        stored.computeIfAbsent(keys.get(page), key -> keep(store, key, frames, source, progress));
+                        stored.computeIfAbsent(
+                                keys.get(page), key -> keep(store, key, compute(frames, reader), progress));
+                    }
+                    if (allAtOnce) {
+                        // Each of these would decode most of a short video again.
+                        StoredJson.keep(
+                                store,
+                                VideoEnds.key(digest).hex(),
+                                VideoEnds.ofThumbnails(small.size(), format.rate(), small::get));
+                        StoredJson.keep(
+                                store,
+                                FrameSample.key(digest).hex(),
+                                FrameSample.ofThumbnails(small.size(), small::get));
                     }
                 }
             }
@@ -93,12 +117,8 @@ public final class Thumbnails {
         return new Format(new FrameSize(video.width(), video.height()), rate);
     }
 
-    private static ArtifactRef keep(
-            ArtifactStore store, String key, FrameRange frames, FrameSource source, StepProgress progress) {
-        ArtifactRef page = store.put("application/octet-stream", compute(frames, frame -> {
-            progress.finished(0);
-            return source.read(frame);
-        }));
+    private static ArtifactRef keep(ArtifactStore store, String key, byte[] content, StepProgress progress) {
+        ArtifactRef page = store.put("application/octet-stream", content);
         store.link(key, page);
         progress.stored();
         return page;

@@ -7,6 +7,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.HashMap;
 import java.util.List;
@@ -21,15 +22,12 @@ import java.util.stream.IntStream;
  * all clips of a fixed camera look alike where nothing moves, and they then have nothing in common that the other clips lack.
  */
 public record VideoEnds(List<byte[]> head, List<byte[]> tail) {
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
 
     /** Loop recorders repeat up to so many seconds. */
     private static final double SECONDS = 5;
 
     private static final int MOST_FRAMES = 150;
-
-    /** Frames are decoded with at most so many pixels on a side. */
-    private static final int DECODED = 128;
 
     /** Levels by which noise changes a cell, and from which a change is motion. */
     private static final int NOISE = 2;
@@ -43,10 +41,23 @@ public record VideoEnds(List<byte[]> head, List<byte[]> tail) {
     private static final double DISTINCT = 1.5;
 
     public static VideoEnds of(int frames, double rate, IntFunction<RgbImage> reader) {
+        return ofThumbnails(frames, rate, frame -> FrameSample.thumbnail(reader.apply(frame)));
+    }
+
+    /** Whether some frames of a video reach one of its ends. Clips from its middle have nothing in common with the files before and after it. */
+    public static boolean areReachedBy(List<FrameRange> ranges, int frames) {
+        return ranges.stream().anyMatch(range -> range.first() < MOST_FRAMES || range.end() > frames - MOST_FRAMES);
+    }
+
+    static StepKey key(String digest) {
+        return StepKey.of("video ends", VERSION).input(digest);
+    }
+
+    static VideoEnds ofThumbnails(int frames, double rate, IntFunction<byte[]> thumbnails) {
         int length = (int) Math.min(frames, Math.max(STEP + 1, Math.min(MOST_FRAMES, Math.ceil(SECONDS * rate) + 1)));
         Map<Integer, byte[]> read = new HashMap<>();
         IntFunction<List<byte[]>> from = first -> IntStream.range(first, first + length)
-                .mapToObj(frame -> read.computeIfAbsent(frame, any -> FrameSample.thumbnail(reader.apply(frame))))
+                .mapToObj(frame -> read.computeIfAbsent(frame, thumbnails::apply))
                 .toList();
         return new VideoEnds(from.apply(0), from.apply(frames - length));
     }
@@ -54,12 +65,12 @@ public record VideoEnds(List<byte[]> head, List<byte[]> tail) {
     /** Those of a labelled video, as {@link FrameSample#of(Storage, String, String, String, StepProgress)} gives its sample. */
     public static Optional<VideoEnds> of(
             Storage storage, String uri, String digest, String fingerprint, StepProgress progress) {
-        return FrameSample.remembered(storage, StepKey.of("video ends", VERSION).input(digest), VideoEnds.class, () -> {
+        return FrameSample.remembered(storage, key(digest), VideoEnds.class, () -> {
             VideoInfo video = FrameSample.listed(storage, uri, digest, fingerprint, progress);
             double rate = FrameClock.of(video, storage.artifacts())
                     .rate(video.frames())
                     .orElse(VideoIndex.USUAL_RATE);
-            try (FrameSource frames = VideoIndex.open(video, storage, DECODED)) {
+            try (FrameSource frames = VideoIndex.open(video, storage, Thumbnails.DECODED)) {
                 return of(video.frames(), rate, frames::read);
             }
         });

@@ -32,8 +32,13 @@ class SplitTest {
 
     /** Every frame of the video has an object. */
     private record Reader(
-            int frames, Optional<FrameSample> sample, Optional<VideoEnds> ends, Optional<Thumbnails> thumbnails)
+            int frames, Optional<FrameSample> sample, Optional<VideoEnds> ends, Optional<Thumbnails> whole)
             implements Split.Reader {
+        @Override
+        public List<Thumbnails> thumbnails() {
+            return whole.stream().toList();
+        }
+
         static Reader unreadable(int frames) {
             return new Reader(frames, Optional.empty(), Optional.empty(), Optional.empty());
         }

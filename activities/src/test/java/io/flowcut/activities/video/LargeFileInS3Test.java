@@ -14,6 +14,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.video.decode.VideoBytes;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
@@ -120,6 +121,20 @@ class LargeFileInS3Test {
                         .mapToLong(file -> file.toFile().length())
                         .sum())
                 .isLessThanOrEqualTo(SCRATCH);
+    }
+
+    @Test
+    void aFurtherClipOfARecordingFetchesOnlyItsOwnFrames() {
+        VideoSource source = video.source();
+        try (Storage storage = worker()) {
+            new VideoProber(storage).probe(source.with(FootageConfig.DEFAULT.between(10, 12)));
+            downloaded.set(0);
+            VideoInfo clip = new VideoProber(storage).probe(source.with(FootageConfig.DEFAULT.between(30, 32)));
+
+            assertThat(clip.digest()).isEqualTo(video.digest());
+            assertThat(clip.labelled().frames()).containsExactly(30, 31);
+            assertThat(downloaded.get()).isLessThanOrEqualTo(4L * FileBlocks.BLOCK);
+        }
     }
 
     @Test

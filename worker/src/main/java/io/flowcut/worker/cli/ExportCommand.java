@@ -235,6 +235,7 @@ final class ExportCommand extends BaseCommand {
         if (run.isPresent() && format.hasImages(target)) {
             export.images().with(images -> leaveOut(images.missing(), dataset));
         }
+        opened.checkSearchedClasses(format, source, target, this::note);
         write(export);
         if (format == ExportFormat.cvat) {
             run.ifPresent(one -> CvatHistory.recordExport(files, folder, one, dataset, dataset.videos(), this::note));

@@ -159,6 +159,13 @@ class DetectorLabelsTest {
         String gap = "clip was searched for pedestrian but not for person, helmet";
         assertThat(assemble().err()).contains(gap, "--classes");
         assertThat(folder.resolve("dataset/train.json")).doesNotExist();
+        for (String format : List.of("yolo", "coco", "ytvis-frames")) {
+            assertThat(run("export", out, "--format=" + format, "--out=" + folder.resolve(format))
+                            .err())
+                    .contains(gap);
+            assertThat(folder.resolve(format)).doesNotExist();
+        }
+        succeed("export", out, "--format=coco", "--video=later", "--out=" + folder.resolve("later.json"));
 
         String joined = "person: [person, pedestrian]\n";
         Path file = Files.writeString(folder.resolve("classes.yaml"), joined);

@@ -39,6 +39,11 @@ public final class Parallel {
         }
     }
 
+    /** For work that keeps a core busy, such as decoding a video. */
+    public static <T> void onAllCores(Collection<T> items, Consumer<T> action) {
+        forEach(Runtime.getRuntime().availableProcessors(), items, action);
+    }
+
     /** Returns when all is done; the first failure ends it. */
     static <T> void forEach(int threads, Collection<T> items, Consumer<T> action) {
         ExecutorService pool = Executors.newFixedThreadPool(threads);

@@ -13,6 +13,7 @@ import io.flowcut.activities.output.Split;
 import io.flowcut.activities.output.Thumbnails;
 import io.flowcut.activities.output.VideoEnds;
 import io.flowcut.workflows.config.AssemblyConfig;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,17 +111,22 @@ final class ExportSplit {
 
         @Override
         public Optional<VideoEnds> ends() {
-            return images.ends(video);
+            return VideoEnds.areReachedBy(labelled(), video.frames()) ? images.ends(video) : Optional.empty();
         }
 
         @Override
-        public Optional<Thumbnails> thumbnails() {
-            return images.thumbnails(
-                    video,
+        public List<Thumbnails> thumbnails() {
+            return labelled().stream()
+                    .flatMap(range -> images.thumbnails(video, range).stream())
+                    .toList();
+        }
+
+        private List<FrameRange> labelled() {
+            return FrameRanges.with(
                     ofSameContent.stream()
                             .map(one -> dataset.coverage(one).span())
-                            .reduce(FrameRanges::around)
-                            .orElseThrow());
+                            .toList(),
+                    List.of());
         }
 
         /** Segments count their frames from their own beginnings, so they cannot be split by time. */

@@ -58,7 +58,9 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
                     (range.size() - 1.0) / (window.frames().size() - 1));
             Optional<VideoResult> labelled = unreadable.tryReading(
                     place.video(),
-                    () -> new RangePredictor(predictor, storage).process(place.video(), List.of(frames), progress));
+                    () -> new RangePredictor(predictor, storage)
+                            .process(place.video(), List.of(frames), progress)
+                            .get(0));
             if (labelled.isEmpty()) {
                 continue;
             }

@@ -145,12 +145,14 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
             List<Segment> same = ComputedList.of(present, one -> new Segment(one.frames(), one.objects()));
             return new Selection(video, JsonLines.store(store, same), same.size(), 0, 0, VideoEvidence.Counts.NONE);
         }
-        VideoResult predicted = new RangePredictor(predictor, storage).process(video, ranges, progress);
-        View view = View.of(predicted.info(), store);
+        List<VideoResult> runs = new RangePredictor(predictor, storage).process(video, ranges, progress);
         try (MaskSpill spill = MaskSpill.beside(store, progress);
                 JsonLines writer = new JsonLines(store)) {
             List<Track> undeleted = deleted.without(
-                    video, VideoTracks.read(store, predicted, spill).tracks());
+                    video,
+                    runs.stream()
+                            .flatMap(run -> VideoTracks.read(store, run, spill).tracks().stream())
+                            .toList());
             Map<Boolean, List<Track>> byRefuted =
                     undeleted.stream().collect(Collectors.partitioningBy(track -> isRefuted(track, evidence)));
             List<Track> confident = byRefuted.getOrDefault(false, List.of()).stream()
@@ -165,8 +167,13 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
             VideoTracks tracks =
                     new VideoTracks(video.name(), video.frames(), video.width(), video.height(), confident);
             Consumer<Segment> offer = pair -> labels.offer(pair.frames(), pair.objects());
-            SegmentBuilder.build(tracks, view, predicted.shots(), MatchingConfig.DEFAULT, offer);
-            labels.finish(IntStream.range(0, view.frames()).map(view::place));
+            IntStream.Builder distinct = IntStream.builder();
+            for (VideoResult run : runs) {
+                View view = View.of(run.info(), store);
+                SegmentBuilder.build(tracks, view, run.shots(), MatchingConfig.DEFAULT, offer);
+                IntStream.range(0, view.frames()).map(view::place).forEach(distinct);
+            }
+            labels.finish(distinct.build());
             int unsure = undeleted.size() - confident.size();
             long refuted = masks(byRefuted.getOrDefault(true, List.of()));
             VideoEvidence.Counts counts = new VideoEvidence.Counts(

@@ -93,6 +93,8 @@ public final class InputResolver {
         if (known.collection().isPresent()) {
             found = inCollection(found, known.collection().get());
         }
+        int rows = found.size();
+        found = ClipIds.assign(found, footage, known);
         List<String> assigned = new VideoIds(found, known).assign();
         for (Candidate video : found) {
             known.published()
@@ -103,7 +105,7 @@ public final class InputResolver {
         List<VideoSource> videos = new ArrayList<>();
         for (String id : assigned) {
             Candidate video = found.get(videos.size());
-            known.put(id, video.uri());
+
             video.prompts().ifPresent(path -> prompts.put(id, path));
             VideoSource source = new VideoSource(
                     id,
@@ -111,9 +113,10 @@ public final class InputResolver {
                     video.frameList(),
                     video.choice().or(() -> usual),
                     Optional.ofNullable(keptPrompts.get(id)));
+            known.put(source);
             videos.add(asItsKind(source));
         }
-        unused = new UnusedInputs(standIns(known), ids.duplicates(), account.without(found));
+        unused = new UnusedInputs(standIns(known), ids.duplicates() + rows - found.size(), account.without(found));
         return videos;
     }
 

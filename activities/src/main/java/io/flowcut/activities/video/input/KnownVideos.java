@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.SpelledPath;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
@@ -46,6 +47,9 @@ public final class KnownVideos {
 
         /** The ids of the videos that an input is known to be. A file may have several views. */
         List<String> idsAt(String input);
+
+        /** The settings of the videos that an input is, or may be once it can be read, by their ids. */
+        Map<String, FootageConfig> viewsAt(String input);
 
         /** Whether an input is a new video at the place of an earlier one. */
         boolean isSuccessor(String input);
@@ -87,6 +91,12 @@ public final class KnownVideos {
         }
         // Of a video that is named twice, the first id counts.
         ids.putIfAbsent(uri, id);
+    }
+
+    /** Remembers a video of a job. The id of a clip belongs to its range, so the whole file never gets it. */
+    void put(VideoSource video) {
+        boolean clip = ClipIds.isNamedAfterItsRange(video.videoId(), video.settings());
+        put(video.videoId(), video.uri() + (clip ? "@" + video.videoId() : ""));
     }
 
     /** Forgets which id a place had, since other videos lie there now. */

@@ -31,6 +31,9 @@ final class ListColumns {
     private static final List<String> FOLDERS = List.of("folder", "directory", "dir");
     private static final List<String> VIDEOS =
             Stream.of(PLACES, NAMES, FOLDERS).flatMap(List::stream).toList();
+    /** Why {@code flowcut select} has chosen a clip. */
+    private static final String REASON = "reason";
+
     private static final Set<String> SHAPES = Set.of("region", "ignore");
     private static final Logger LOG = LoggerFactory.getLogger(ListColumns.class);
 
@@ -240,8 +243,10 @@ final class ListColumns {
     Stream<String> unused(ListRow row) {
         String video = video(row).orElse("");
         return row.cells().keySet().stream()
-                .filter(heading ->
-                        row.value(heading).isPresent() && !heading.equals(video) && !VIDEOS.contains(heading))
+                .filter(heading -> row.value(heading).isPresent()
+                        && !heading.equals(video)
+                        && !VIDEOS.contains(heading)
+                        && !heading.equals(REASON))
                 .filter(heading -> foreign.contains(heading) || !describesVideo(heading));
     }
 

@@ -97,6 +97,13 @@ record ListPaths(FileSystem files, Location list) {
         return literal(where, windows ? slashed : written);
     }
 
+    /** A list of clips is kept apart from its recordings, so their paths may begin with {@code ../}. */
+    String uriOfRecording(String where, String written) {
+        return written.matches("(?s)\\.\\.[/\\\\].+")
+                ? new ListPaths(files, list.parent()).uriOfRecording(where, written.substring(3))
+                : uri(where, written);
+    }
+
     private String literal(String where, String uri) {
         String named = where + ", uri " + quoted(uri);
         Location place = Location.of(uri, named);

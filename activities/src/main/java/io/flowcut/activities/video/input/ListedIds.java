@@ -57,8 +57,7 @@ final class ListedIds {
             return video;
         }
         changed.add(ListPaths.quoted(given) + " is " + id);
-        return new Candidate(
-                id, video.uri(), video.depth(), video.chosen(), video.frameList(), video.choice(), video.prompts());
+        return video.withId(id);
     }
 
     void warnOfChanges() {

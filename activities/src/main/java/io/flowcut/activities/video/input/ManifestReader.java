@@ -180,7 +180,9 @@ final class ManifestReader {
     private Candidate video(ListRow row, ListColumns chosen) {
         String path = chosen.path(row);
         String where = row.where();
-        String uri = paths.uri(where, path);
+        ObjectNode footage = chosen.footage(row);
+        String uri =
+                footage.has("start") || footage.has("end") ? paths.uriOfRecording(where, path) : paths.uri(where, path);
         Location place = Location.of(uri);
         Optional<String> id = row.single(ListRow.ID);
         if (id.isEmpty()
@@ -200,7 +202,7 @@ final class ManifestReader {
                 id.isPresent(),
                 // Other programs put the number of frames under this heading.
                 row.json(ListRow.FRAMES).filter(JsonNode::isArray).map(names -> frames(where, names, place)),
-                choice(row, chosen.footage(row)),
+                choice(row, footage),
                 row.single(ListRow.PROMPTS).map(labels -> paths.uri(where, labels)));
     }
 

@@ -4,6 +4,7 @@ import com.google.common.collect.ListMultimap;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoSource;
 import java.text.Normalizer;
 import java.util.ArrayList;
@@ -50,6 +51,10 @@ public final class VideoIds {
             Optional<ArtifactRef> frameList,
             Optional<VideoSource.Choice> choice,
             Optional<String> prompts) {
+        Candidate withId(String id) {
+            return new Candidate(id, uri, depth, /* chosen= */ true, frameList, choice, prompts);
+        }
+
         /** @param input the folder that it was found in or below, or the video itself */
         static Candidate at(Location video, String name, Location input) {
             List<String> names = video.names();
@@ -128,9 +133,14 @@ public final class VideoIds {
     private void giveRecognised(KnownVideos.Published output) {
         give(video -> output.idsAt(video.uri()).stream()
                 .filter(id -> !taken.contains(id) && known.mayTake(id, video))
-                .filter(id -> !video.chosen() || id.startsWith(safe(video.name()) + "-"))
+                .filter(id -> video.chosen() ? id.startsWith(safe(video.name()) + "-") : !isOfAClip(id, video, output))
                 .findFirst());
         number(Candidate::chosen);
+    }
+
+    private static boolean isOfAClip(String id, Candidate video, KnownVideos.Published output) {
+        FootageConfig view = output.viewsAt(video.uri()).get(id);
+        return view != null && ClipIds.isNamedAfterItsRange(id, view);
     }
 
     /** Gives those of some videos that have no id yet their name with a number. */

@@ -1,13 +1,18 @@
 package io.flowcut.activities.video.probe;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.FileSystem.Entry;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.video.probe.VideoProber.Probed;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.time.Clock;
@@ -15,6 +20,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +37,10 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
     private static final String VERSION = "probe-17";
     private static final Duration SETTLED = Duration.ofSeconds(3);
 
+    /** The lock of each part that some thread is computing or waiting for. */
+    private static final LoadingCache<String, Lock> IN_WORK =
+            Caffeine.newBuilder().weakValues().build(key -> new ReentrantLock());
+
     private record Remembered(
             Probed probed, ArtifactRef index, Optional<ArtifactRef> distinct, Optional<VideoInfo.Distinct> keyFrames) {}
 
@@ -39,6 +51,27 @@ record ProbeCache(ArtifactStore store, String key, boolean settled) {
                 .allMatch(file ->
                         file.location().path().isEmpty() || file.modified().isBefore(latest));
         return new ProbeCache(store, keyOf(files, choice), settled);
+    }
+
+    /**
+     * What is found out about a whole recording. All of its clips share that, so it is computed once, and the clips that a process probes meanwhile wait
+     * for it.
+     */
+    VideoProber.Result ofRecording(
+            List<Entry> files, VideoSource clip, String effort, Supplier<VideoProber.Result> probe) {
+        FootageConfig settings = clip.settings();
+        String part = "recording "
+                + List.of(effort, settings.toneMap(), settings.channel(), settings.slice(), clip.readsAsEarlier());
+        ProbeCache shared = new ProbeCache(store, keyOf(files, Optional.empty()), settled);
+        Lock lock = IN_WORK.get(shared.key(part));
+        while (!Uninterruptibles.tryLockUninterruptibly(lock, 1, TimeUnit.SECONDS)) {
+            SignOfLife.give();
+        }
+        try {
+            return shared.remembered(part, VideoProber.Result.class, probe);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** For the probe of a video, whose result depends on whether its frames are only listed. */

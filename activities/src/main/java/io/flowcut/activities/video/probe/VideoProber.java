@@ -25,6 +25,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -125,8 +126,13 @@ public record VideoProber(Storage storage, Clock clock) {
         Selection selection = new Selection(source, storage.artifacts());
         boolean whole = decodesAll(source);
         ViewFinder views = new ViewFinder(storage, selection, cache, progress);
+        boolean clip = !(source.settings().start() + source.settings().end()).isEmpty()
+                && (entry.folder() || entry.size() >= DividedProbe.SMALLEST_FILE);
+        BiFunction<Object, Supplier<Result>, Result> once = (effort, probe) ->
+                clip ? cache.ofRecording(files.files(), source, effort.toString(), probe) : probe.get();
         if (entry.folder()) {
-            Function<Boolean, Result> read = decodes -> FolderProbe.probe(storage, files, decodes, whole, progress);
+            Function<Boolean, Result> read =
+                    decodes -> once.apply(decodes, () -> FolderProbe.probe(storage, files, decodes, whole, progress));
             return withView(read.apply(whole), () -> read.apply(true), selection, views);
         }
         if (isImage(source, entry)) {
@@ -136,12 +142,12 @@ public record VideoProber(Storage storage, Clock clock) {
         // What is not named like a stack is hardly ever one, so it is fetched as a video file right away.
         Optional<VideoBytes> fetched = Tiff.isNamedLikeOne(source.uri()) ? Optional.empty() : Optional.of(file.bytes());
         if (fetched.map(stack::applies).orElseGet(stack::applies)) {
-            return views.process(stack.probe(source, /* decodes= */ true));
+            return views.process(once.apply("stack", () -> stack.probe(source, /* decodes= */ true)));
         }
         FileProbe.Effort first = whole ? FileProbe.Effort.DECODE : FileProbe.Effort.LIST;
         return withView(
-                file.probe(first, fetched.orElseGet(file::bytes)),
-                () -> file.probe(FileProbe.Effort.DECODE),
+                once.apply(first, () -> file.probe(first, fetched.orElseGet(file::bytes))),
+                () -> once.apply(FileProbe.Effort.DECODE, () -> file.probe(FileProbe.Effort.DECODE)),
                 selection,
                 views);
     }

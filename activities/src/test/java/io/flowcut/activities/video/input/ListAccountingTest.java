@@ -49,13 +49,14 @@ class ListAccountingTest {
 
         boolean faulty() {
             return path == null
-                    || path.startsWith("..")
+                    || (path.startsWith("..") && start == null)
                     || "1:3O".equals(start)
                     || (region != null && region.size() != 4);
         }
 
         String asked() {
-            return path + " from " + Objects.toString(start, "") + " in " + (region == null ? "" : "0,0,8,4");
+            return Objects.toString(path).replace("../", "") + " from " + Objects.toString(start, "") + " in "
+                    + (region == null ? "" : "0,0,8,4");
         }
     }
 

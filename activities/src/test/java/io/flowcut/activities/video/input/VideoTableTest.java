@@ -107,7 +107,7 @@ class VideoTableTest {
 
         assertThat(videos)
                 .map(video -> video.videoId() + " " + video.settings().start())
-                .containsExactly("a 0", "a-2 1");
+                .containsExactly("a_0-1 0", "a_1-2 1");
     }
 
     @ParameterizedTest
