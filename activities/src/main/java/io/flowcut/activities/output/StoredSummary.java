@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * @param formatVersion that of the file, before it was converted
  * @param labelledBy how the labels were made
  * @param startedAt when the last job started, ISO 8601 in UTC
+ * @param busyCores null where the job has not measured its CPU time
  * @param appended null unless the last job has appended
  * @param classes null where tracks were not named
  * @param estimate from a review; null where there is none
@@ -51,6 +52,7 @@ public record StoredSummary(
         Provenance labelledBy,
         String startedAt,
         double seconds,
+        @Nullable Double busyCores,
         @Nullable AppendedVideos appended,
         @Nullable ClassCounts classes,
         List<SearchedClasses> searchedClasses,
@@ -297,6 +299,7 @@ public record StoredSummary(
                 run.labelledBy,
                 run.startedAt,
                 run.seconds,
+                run.busyCores,
                 run.appended,
                 run.classes,
                 run.searchedClasses,

@@ -18,8 +18,8 @@ record JobUsage(double requests, double activities, double events) {
     /** Each 30 s, TrackJob takes a timer, an activity and a query. A command that follows the job sends a query each 15 s. */
     private static final double TRACKING_ACTIONS_A_SECOND = 3.0 / 30 + 1.0 / 15;
 
-    private static final JobUsage PACKED_JOB = new JobUsage(95, 4, 10);
-    private static final JobUsage JOB_OF_FILES = new JobUsage(77, 4, 10);
+    private static final JobUsage PACKED_JOB = new JobUsage(160, 4, 10);
+    private static final JobUsage JOB_OF_FILES = new JobUsage(142, 4, 10);
 
     /** With its probe, plan, search for shots, matching and export. */
     private static final JobUsage VIDEO = new JobUsage(28, 5, 10);
@@ -32,6 +32,9 @@ record JobUsage(double requests, double activities, double events) {
 
     /** For each stage. They look its result up, store it, and read it again. */
     private static final double REQUESTS_OF_A_CHUNK = 11.5;
+
+    /** A detector with masks stores the colours of the frames beside its detections. */
+    private static final double REQUESTS_OF_A_LONG_CHUNK = 16;
 
     /** Beside that for the PNG of each frame. */
     private static final double REQUESTS_FOR_FILES = 6;
@@ -51,14 +54,20 @@ record JobUsage(double requests, double activities, double events) {
      * @param distinct those that the stages work on, without repeats and idle frames
      */
     static JobUsage ofVideo(VideoPlan plan, PipelineConfig config, int frames, int distinct) {
-        int chunks = config.chunk().chunks(distinct);
+        // As in Planner.chunks: a detector that needs no flow stores checkpoints, and has long chunks.
+        boolean lengthened =
+                plan.stage(Step.FLOW).isEmpty() && plan.stage(Step.DETECT).isPresent();
+        int chunks = (lengthened ? config.chunk().lengthened(distinct) : config.chunk()).chunks(distinct);
         int parts = config.chunk().parts(distinct).chunks(distinct);
         int windows = config.method().windows(distinct).chunks(distinct);
         long further = plan.stages(Scope.VIDEO).stream()
                 .filter(stage -> OF_EVERY_VIDEO.stream().noneMatch(stage::is))
                 .count();
         return VIDEO.plus(FURTHER_VIDEO_STAGE.times((double) further))
-                .plus(pass(plan.stages(Scope.CHUNK), chunks, chunks * REQUESTS_OF_A_CHUNK))
+                .plus(pass(
+                        plan.stages(Scope.CHUNK),
+                        chunks,
+                        chunks * (lengthened ? REQUESTS_OF_A_LONG_CHUNK : REQUESTS_OF_A_CHUNK)))
                 .plus(pass(plan.stages(Scope.PART), parts, parts * REQUESTS_OF_A_PART))
                 .plus(pass(plan.stages(Scope.WINDOW), windows, chunks * REQUESTS_OF_A_CHUNK))
                 .plus(PASS_FOR_MASKS.times(plan.stages(Scope.WINDOW).size()))

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.worker.config.ConfigLoader;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
@@ -86,7 +87,37 @@ record MeasuredJob(Path file, JsonNode run) {
         return begunWithIt.subList(Math.max(0, begunWithIt.size() - labelled), begunWithIt.size());
     }
 
-    /** How many videos of the sample's mean length have so many frames. */
+    /** How many of so many frames the job labels. With --fps, that is the same share as in the sample. */
+    long labelledOf(long frames) {
+        List<LabelledFrames> ranges = videos().stream()
+                .filter(video -> video.at("/footage/labelled").isObject())
+                .map(this::labelled)
+                .toList();
+        long labelled = ranges.stream().mapToLong(LabelledFrames::count).sum();
+        // Each labelled frame stands for a whole step, also the last one of a short sample.
+        double all = ranges.stream()
+                .mapToDouble(range -> range.count() * range.step())
+                .sum();
+        return labelled == 0 ? frames : Math.max(1, Math.round(frames * (labelled / all)));
+    }
+
+    private LabelledFrames labelled(JsonNode video) {
+        return value(video.at("/footage/labelled"), LabelledFrames.class);
+    }
+
+    /** The mean number of cores that its steps kept busy; empty for a job on a service or of an earlier release. */
+    Optional<Double> busyCores() {
+        return Optional.ofNullable(run.get("busyCores"))
+                .filter(JsonNode::isNumber)
+                .map(JsonNode::asDouble);
+    }
+
+    /** Its settings for whole videos, since a sample is often an excerpt. */
+    FlowCutConfig settingsOfJob() {
+        return ConfigLoader.ofRun(run.path("config")).with("footage.start", "").with("footage.end", "");
+    }
+
+    /** How many videos of the sample's mean length have so many labelled frames. */
     long videosOf(long frames) {
         return Math.max(
                 1,
@@ -122,14 +153,13 @@ record MeasuredJob(Path file, JsonNode run) {
         if (sample.isEmpty() || !sample.stream().allMatch(video -> video.hasNonNull("plan"))) {
             return Optional.empty();
         }
-        PipelineConfig config = config();
+        PipelineConfig config = ConfigLoader.ofRun(run.path("config")).pipeline();
         double copies = (double) videos / sample.size();
         double longer = frames / copies / frames();
         JobUsage usage = JobUsage.ofJob(config);
         for (JsonNode video : sample) {
             VideoPlan plan = value(video.path("plan"), VideoPlan.class);
-            int labelled =
-                    value(video.at("/footage/labelled"), LabelledFrames.class).count();
+            int labelled = labelled(video).count();
             int distinct = step(video, Step.MATCHING.label()).path("computed").asInt(labelled);
             usage = usage.plus(JobUsage.ofVideo(plan, config, scaled(labelled, longer), scaled(distinct, longer))
                     .times(copies));
@@ -148,10 +178,6 @@ record MeasuredJob(Path file, JsonNode run) {
         } catch (IOException e) {
             throw FlowCutException.badInput(file, "is not the run.json of a finished labelling run");
         }
-    }
-
-    private PipelineConfig config() {
-        return ConfigLoader.ofRun(run.path("config")).pipeline();
     }
 
     /** The bytes of the labels beside run.json, for so many frames; empty where they are not there. */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Parameters;
                     + " Given the inputs of the job, it also lists their videos, and every file and stream that would be left out.",
             "",
             "For an estimate, first label a sample of your videos on a machine like the workers: a CPU machine"
-                    + " for the default method, which uses no GPU. The plan is the number of frames"
+                    + " for the default method, which uses no GPU. Then give the job's inputs, or --frames, with --measured. The estimate is the number of frames to label"
                     + " times the seconds a frame took there, divided among the workers. Allow for preemptions: each one loses the unfinished chunks of its worker.",
             "",
             "It also estimates the requests to S3, the stored bytes and Temporal's billed actions of a submitted job with the sample's settings and layout"
@@ -54,7 +55,8 @@ import picocli.CommandLine.Parameters;
             "  flowcut plan --preset best",
             "  flowcut plan --detector detr-resnet-50 --classes person",
             "  flowcut label sample/ --out out/sample",
-            "  flowcut plan --frames 750000 --measured out/sample --workers 16 --price 0.9"
+            "  flowcut plan videos/ --measured out/sample --workers 16 --price 0.9",
+            "  flowcut plan --frames 750000 --measured out/sample"
         })
 final class PlanCommand extends BaseCommand {
     private static final int CLOUD_ACTIONS_PER_SECOND = 500;
@@ -62,13 +64,17 @@ final class PlanCommand extends BaseCommand {
     @Parameters(paramLabel = "INPUT", arity = "0..*", description = "The inputs, as for flowcut label.")
     private List<String> inputs = List.of();
 
-    @Option(names = "--frames", paramLabel = "N", description = "Frames of all videos together.")
+    @Option(
+            names = "--frames",
+            paramLabel = "N",
+            description =
+                    "In place of the inputs: the frames of all videos together, with those that --fps leaves out.")
     private long frames;
 
     @Option(
             names = "--videos",
             paramLabel = "N",
-            description = "Number of videos; default: they are as long as the measured ones.")
+            description = "With --frames: the number of videos; default: they are as long as the measured ones.")
     private long videos;
 
     @Option(
@@ -86,7 +92,7 @@ final class PlanCommand extends BaseCommand {
     @Option(
             names = "--cores",
             paramLabel = "N",
-            description = "CPU cores of the machine that was measured, for the CPU-hours; default: those of this one.")
+            description = "CPU cores of the machine that was measured; default: those of this one.")
     private int cores = Runtime.getRuntime().availableProcessors();
 
     @Mixin
@@ -105,30 +111,52 @@ final class PlanCommand extends BaseCommand {
             printSteps();
             return;
         }
-        require(inputs.isEmpty(), "an estimate takes no inputs; give their frames with --frames");
+        require(
+                inputs.isEmpty() || !(isGiven("--frames") || isGiven("--videos")),
+                "give either the inputs, or --frames and --videos");
         boolean settings = Stream.of("--config", "--set", "--preset").anyMatch(this::isGiven)
                 || !method.settings().isEmpty();
         require(
-                isGiven("--frames") && isGiven("--measured") && !settings,
-                "an estimate needs --frames and --measured, and takes no settings: they are those of the measured run");
+                (isGiven("--frames") || !inputs.isEmpty()) && isGiven("--measured") && !settings,
+                "an estimate needs --measured with the inputs or --frames, and takes no settings: they are those of the measured run");
         require(
-                frames >= 1 && workers >= 1 && cores >= 1 && price >= 0,
+                (frames >= 1 || !inputs.isEmpty()) && workers >= 1 && cores >= 1 && price >= 0,
                 "--frames, --workers and --cores must be at least 1, --price at least 0");
         require(!isGiven("--videos") || (videos >= 1 && videos <= frames), "--videos must be from 1 to --frames");
-        printEstimate(MeasuredJob.read(measured));
+        MeasuredJob sample = MeasuredJob.read(measured);
+        if (inputs.isEmpty()) {
+            long labelled = sample.labelledOf(frames);
+            if (isGiven("--videos")) {
+                checkLength(frames / videos);
+            }
+            printEstimate(sample, labelled, isGiven("--videos") ? videos : sample.videosOf(labelled));
+        } else {
+            InputPlan.Size size =
+                    onInputs(sample.settingsOfJob(), (given, storage) -> InputPlan.size(inputs, given, storage));
+            require(
+                    size.frames() > 0,
+                    "no video of the inputs can be opened; without --measured, this command says why");
+            if (size.skipped() > 0) {
+                note("left out, since they cannot be opened: " + size.skipped()
+                        + "; without --measured, this command lists them");
+            }
+            printEstimate(sample, size.frames(), size.videos());
+        }
     }
 
     /**
      * What is not known is left out.
      *
+     * @param frames those that are labelled
      * @param temporalActions with the heartbeats, and with those that track and follow the job
      */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     private record Estimate(
+            long frames,
             double secondsPerFrame,
             double hours,
             double cost,
-            double cpuHours,
+            Optional<Double> cpuHours,
             long videos,
             Optional<Long> s3Requests,
             Optional<Long> labelBytes,
@@ -142,38 +170,51 @@ final class PlanCommand extends BaseCommand {
         }
     }
 
-    private void printEstimate(MeasuredJob sample) {
-        long count = isGiven("--videos") ? videos : sample.videosOf(frames);
-        if (isGiven("--videos")) {
-            checkLength(frames / count);
-        }
+    private void printEstimate(MeasuredJob sample, long labelled, long count) {
         CountLimit limit = CountLimit.ofThisProcess();
         if (count > limit.videos()) {
             note("a process like this one would refuse the job: " + limit.refusal());
         }
-        double workerHours = frames * sample.secondsPerFrame() / 3600;
-        Optional<JobUsage> usage = sample.usage(frames, count);
+        double workerHours = labelled * sample.secondsPerFrame() / 3600;
+        Optional<JobUsage> usage = sample.usage(labelled, count);
         // A worker runs an activity on each core.
         Optional<Long> heartbeats = usage.map(job -> Math.round(job.heartbeats(3600 * workerHours * cores)));
         long tracking = Math.round(JobUsage.tracking(3600 * workerHours / workers));
         Estimate estimate = new Estimate(
+                labelled,
                 sample.secondsPerFrame(),
                 workerHours / workers,
                 workerHours * price,
-                workerHours * cores,
+                sample.busyCores().map(busy -> workerHours * busy),
                 count,
                 usage.map(job -> Math.round(job.requests())),
-                sample.labelBytes(frames),
-                sample.artifactBytes(frames),
+                sample.labelBytes(labelled),
+                sample.artifactBytes(labelled),
                 usage.map(job -> Math.round(job.activities() + job.events()) + heartbeats.orElseThrow() + tracking),
                 heartbeats,
                 usage.map(job -> tracking));
         printf(
-                "%d frames at %.3f s on %d workers: %.1f hours, cost %.2f%n",
-                frames, estimate.secondsPerFrame(), workers, estimate.hours(), estimate.cost());
-        printf("%.1f CPU-hours on %d cores a worker%n", estimate.cpuHours(), cores);
+                "%d frames to label at %.3f s on %d workers: %.1f hours, cost %.2f%n",
+                labelled, estimate.secondsPerFrame(), workers, estimate.hours(), estimate.cost());
+        printCpu(estimate);
         printUsage(estimate);
         json.print(terminal(), estimate);
+    }
+
+    private void printCpu(Estimate estimate) {
+        if (estimate.cpuHours().isEmpty()) {
+            println(
+                    "CPU-hours: not known, since the measured run has no CPU time; label the sample with flowcut label");
+            return;
+        }
+        double cpuHours = estimate.cpuHours().get();
+        double busy = cpuHours / (estimate.hours() * workers);
+        printf("%.1f CPU-hours; the sample kept %.1f of %d cores busy%n", cpuHours, busy, cores);
+        if (busy < cores / 2.0) {
+            printf(
+                    "if other work slowed the sample down, and not a GPU or the storage, the job may take as little as %.1f hours%n",
+                    cpuHours / cores / workers);
+        }
     }
 
     private void printUsage(Estimate estimate) {
@@ -268,13 +309,17 @@ final class PlanCommand extends BaseCommand {
         json.print(terminal(), result);
     }
 
-    private InputPlan printInputs(FlowCutConfig given) {
+    private InputPlan printInputs(FlowCutConfig config) {
+        InputPlan found = onInputs(config, (given, storage) -> InputPlan.of(inputs, given, storage));
+        found.lines().forEach(this::println);
+        return found;
+    }
+
+    private static <T> T onInputs(FlowCutConfig given, BiFunction<FlowCutConfig, Storage, T> reading) {
         // Lists of frames and masks go to a store, which must not be that of the user's jobs.
         try (WorkFolder work = new WorkFolder();
                 Storage storage = new Storage(given.storage().in(work.path()).options(""))) {
-            InputPlan found = InputPlan.of(inputs, given, storage);
-            found.lines().forEach(this::println);
-            return found;
+            return reading.apply(given, storage);
         }
     }
 

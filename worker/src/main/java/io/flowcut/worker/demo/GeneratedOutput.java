@@ -79,7 +79,8 @@ public record GeneratedOutput(IntConsumer finished) {
                             0,
                             List.of(),
                             started,
-                            Instant.now()));
+                            Instant.now(),
+                            /* busyCores= */ null));
         }
     }
 

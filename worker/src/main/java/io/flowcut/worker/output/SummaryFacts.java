@@ -1,5 +1,6 @@
 package io.flowcut.worker.output;
 
+import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.video.input.LeftOutFiles;
@@ -9,6 +10,7 @@ import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What run.json says of the last job beyond its labels.
@@ -17,6 +19,7 @@ import java.util.List;
  * @param promptsPath {@code prompts.path} as an absolute path
  * @param duplicateRows the rows of its lists that repeat an earlier one
  * @param leftOut what the search of its inputs has left out
+ * @param busyCores as run.json has it
  */
 public record SummaryFacts(
         String name,
@@ -26,7 +29,8 @@ public record SummaryFacts(
         int duplicateRows,
         List<LeftOutFiles> leftOut,
         Instant started,
-        Instant ended) {
+        Instant ended,
+        @Nullable Double busyCores) {
     /** @param process how this process works */
     static SummaryFacts ofJob(OpenedLabels job, FlowCutConfig process, List<LeftOutFiles> leftOut, Instant ended) {
         DatasetRequest request = job.request();
@@ -38,7 +42,8 @@ public record SummaryFacts(
                 request.duplicateRows(),
                 leftOut,
                 Instant.ofEpochMilli(job.startedMillis()),
-                ended);
+                ended,
+                SharedTime.PROCESS.busyCores().orElse(null));
     }
 
     static SummaryFacts ofJob(OpenedLabels job, Output output, Instant ended) {
@@ -59,6 +64,7 @@ public record SummaryFacts(
                 run.duplicateRows(),
                 run.leftOut().stream().filter(one -> !one.cameFromAProbe()).toList(),
                 run.started(),
-                run.started().plusMillis(Math.round(1000 * run.seconds())));
+                run.started().plusMillis(Math.round(1000 * run.seconds())),
+                run.busyCores());
     }
 }

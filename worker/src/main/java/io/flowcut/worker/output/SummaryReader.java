@@ -60,6 +60,7 @@ public final class SummaryReader {
                 job.started().truncatedTo(ChronoUnit.SECONDS).toString(),
                 seconds,
                 frames / Math.max(seconds, 1e-3),
+                /* busyCores= */ null,
                 result.counts(),
                 /* appended= */ null,
                 labels.result().classes().orElse(null),

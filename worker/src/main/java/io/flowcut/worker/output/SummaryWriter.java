@@ -173,6 +173,7 @@ final class SummaryWriter {
                 startedAt,
                 seconds,
                 details.newFrames() / Math.max(seconds, 1e-3),
+                facts.busyCores(),
                 counts,
                 changes.appended(),
                 result.classes().orElse(null),

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param startedAt when this run started, ISO 8601 in UTC
  * @param seconds wall-clock time of this run
  * @param framesPerSecond the frames that this run has labelled over {@code seconds}; frames of reused steps count too
+ * @param busyCores CPU time over wall time while steps ran, with the processes of a model in Python; null for a job on a service
  * @param appended what a job that appends has changed; null for other jobs. {@code counts} are those of the whole output
  * @param classes what named the tracks, and how many each class has; null where they were not named
  * @param searchedClasses the classes that the videos were searched for
@@ -71,6 +72,7 @@ public record OutputSummary(
         String startedAt,
         double seconds,
         double framesPerSecond,
+        @Nullable Double busyCores,
         Counts counts,
         @Nullable AppendedVideos appended,
         @Nullable ClassCounts classes,

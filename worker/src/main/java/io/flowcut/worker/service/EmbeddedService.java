@@ -1,6 +1,7 @@
 package io.flowcut.worker.service;
 
 import io.flowcut.activities.base.step.Daemons;
+import io.flowcut.activities.base.step.SharedTime;
 import io.temporal.client.WorkflowClient;
 import io.temporal.client.WorkflowClientOptions;
 import io.temporal.serviceclient.WorkflowServiceStubs;
@@ -43,6 +44,7 @@ public final class EmbeddedService implements TemporalService {
                 .build());
         var options = WorkflowClientOptions.newBuilder().setIdentity(IDENTITY);
         client = WorkflowClient.newInstance(stubs, options.build());
+        SharedTime.PROCESS.measureCpu(true);
         long period = RETENTION.toSeconds();
         Future<?> unused = trimming.scheduleWithFixedDelay(this::trim, period, period, TimeUnit.SECONDS);
     }
@@ -78,6 +80,7 @@ public final class EmbeddedService implements TemporalService {
 
     @Override
     public void close() {
+        SharedTime.PROCESS.measureCpu(false);
         trimming.shutdownNow();
         stubs.shutdownNow();
         stubs.awaitTermination(5, TimeUnit.SECONDS);

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.video.TestVideo;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PlanCommandTest extends CommandTest {
@@ -27,7 +31,7 @@ class PlanCommandTest extends CommandTest {
     }
 
     private static String runJson(int reused) {
-        return "{\"seconds\": 53, \"counts\": {\"frames\": 100}, \"steps\": [{\"reused\": " + reused
+        return "{\"seconds\": 53, \"busyCores\": 1.5, \"counts\": {\"frames\": 100}, \"steps\": [{\"reused\": " + reused
                 + "}, {\"step\": \"other\", \"seconds\": 3}]}";
     }
 
@@ -39,9 +43,50 @@ class PlanCommandTest extends CommandTest {
         assertThat(json.get("secondsPerFrame").asDouble()).isEqualTo(0.5);
         assertThat(json.get("hours").asDouble()).isEqualTo(2.5);
         assertThat(json.get("cost").asDouble()).isEqualTo(20);
-        assertThat(json.get("cpuHours").asDouble()).isEqualTo(80);
+        assertThat(json.get("cpuHours").asDouble()).isEqualTo(15);
+        assertThat(out.toString()).contains("kept 1.5 of 8 cores busy", "as little as 0.5 hours");
         assertThat(json.has("s3Requests")).isFalse();
         assertThat(out.toString()).contains("S3 and Temporal: not known", "stored labels: not known");
+    }
+
+    private JsonNode estimate(String... arguments) throws IOException {
+        assertThat(run(Stream.concat(
+                                Stream.of(
+                                        "plan",
+                                        "--json",
+                                        "--measured",
+                                        folder.resolve("out").toString()),
+                                Stream.of(arguments))
+                        .toArray(String[]::new)))
+                .as("%s", err)
+                .isZero();
+        return new ObjectMapper().readTree(out.toString().strip().lines().reduce("", (first, last) -> last));
+    }
+
+    @Test
+    @Tag("slow")
+    void aSampleOfSomeFramesOfAnExcerptIsScaledToTheFramesThatTheJobLabels() throws Exception {
+        Path videos = Files.createDirectories(folder.resolve("videos"));
+        TestVideo.mpeg4("mp4", 96, 64).write(videos.resolve("a.mp4"), 100);
+        TestVideo.mpeg4("mp4", 96, 64).write(videos.resolve("b.mp4"), 150);
+        Files.writeString(videos.resolve("broken.mp4"), "no video");
+        assertThat(run(
+                        "label",
+                        videos.resolve("a.mp4").toString(),
+                        "--fps",
+                        "5",
+                        "--end",
+                        "1",
+                        "--out",
+                        folder.resolve("out").toString()))
+                .as("%s", err)
+                .isZero();
+
+        JsonNode ofInputs = estimate(videos.toString());
+        assertThat(err.toString()).contains("left out, since they cannot be opened: 1");
+        assertThat(ofInputs.get("frames").asInt()).isEqualTo(50);
+        assertThat(ofInputs.get("cpuHours").asDouble()).isPositive();
+        assertThat(estimate("--frames", "250", "--videos", "2")).isEqualTo(ofInputs);
     }
 
     @Test
@@ -111,7 +156,7 @@ class PlanCommandTest extends CommandTest {
         assertThat(run("plan", "--frames", "10")).isEqualTo(2);
         assertThat(run("plan", "--frames", "10", "--measured", "out", "--preset", "best"))
                 .isEqualTo(2);
-        assertThat(err.toString()).contains("an estimate needs --frames and --measured");
+        assertThat(err.toString()).contains("an estimate needs --measured with the inputs or --frames");
     }
 
     @Test

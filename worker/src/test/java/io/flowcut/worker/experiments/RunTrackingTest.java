@@ -44,6 +44,7 @@ public class RunTrackingTest {
             "2026-11-24T00:00:00Z",
             12.5,
             3.2,
+            null,
             new Counts(2, 0, 40, 60, 3, 70),
             null,
             null,

@@ -89,7 +89,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class PublishingFaultsTest {
     private static final FlowCutConfig CONFIG = FlowCutConfig.DEFAULT;
-    private static final Pattern TIMES = Pattern.compile("\"(seconds|framesPerSecond|startedAt)\" ?: ?[^,}]+");
+    private static final Pattern TIMES =
+            Pattern.compile("\"(seconds|framesPerSecond|busyCores|startedAt)\" ?: ?[^,}]+");
 
     /** A job that is repeated as a whole has no videos left to remove, and so does not name them again. */
     private static final String REMOVAL = "\"removed the labels of [^\"]*\",? ?";

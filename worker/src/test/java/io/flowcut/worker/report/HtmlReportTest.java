@@ -157,6 +157,7 @@ class HtmlReportTest {
                 "2026-11-24T00:00:00Z",
                 12.5,
                 3.2,
+                null,
                 new Counts(videos.size(), 1, 40, 40, 1, 0),
                 null,
                 null,

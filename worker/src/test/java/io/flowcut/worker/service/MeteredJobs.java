@@ -54,8 +54,8 @@ final class MeteredJobs implements AutoCloseable {
                 .with("AWS_SECRET_ACCESS_KEY", S3Server.SECRET);
     }
 
-    void startWorker() throws InterruptedException {
-        cluster.workerInThisProcess();
+    void startWorker(String... options) throws InterruptedException {
+        cluster.workerInThisProcess(options);
     }
 
     /** Clips in which a dark square goes round on a bright ground. No two are alike, or one would reuse the steps of the other. */

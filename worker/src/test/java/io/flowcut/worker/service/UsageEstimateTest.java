@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.testing.PythonModelFiles;
 import io.flowcut.worker.service.MeteredJobs.Counted;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds the estimates of {@code flowcut plan} to the counts of real jobs. Where it fails, the constants of {@code JobUsage} are out of date. */
@@ -28,12 +31,28 @@ class UsageEstimateTest {
     @TempDir
     static Path folder;
 
+    private static final String MODEL = """
+            import numpy as np
+            CLASSES = ["square"]
+            def find(image):
+                y, x = np.nonzero(mask := image[..., 0] < 130)
+                return dict(xyxy=[(x.min(), y.min(), x.max() + 1, y.max() + 1)], mask=[mask], class_id=[0], confidence=[0.9]) if len(x) else dict(xyxy=[], mask=[], class_id=[], confidence=[])
+            def load(device, classes):
+                return lambda images: [find(image) for image in images]
+            """;
+
     private static MeteredJobs jobs;
 
     @BeforeAll
     static void start() throws Exception {
         jobs = new MeteredJobs(folder);
-        jobs.startWorker();
+        jobs.startWorker(
+                modelCache(),
+                "--set=models.python=" + System.getenv().getOrDefault("FLOWCUT_REFERENCE_PYTHON", "python3"));
+    }
+
+    private static String modelCache() {
+        return "--set=models.cache=" + folder.resolve("models");
     }
 
     @AfterAll
@@ -92,6 +111,19 @@ class UsageEstimateTest {
         assertThat(estimate.get("labelBytes").asLong()
                         + estimate.get("artifactBytes").asLong())
                 .isCloseTo(counted.bytes(), withinPercentage(20));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 100", "1, 3200"})
+    void aDetectorWithMasksHasLongChunks(int clips, int frames) throws Exception {
+        Path model = Files.writeString(folder.resolve("model.py"), MODEL);
+        String python = "--set=models.python=" + PythonModelFiles.python();
+        succeed("models", "add", model.toString(), "--name", "squares" + clips + frames, python, modelCache());
+        String name = "detector-" + clips + "-" + frames;
+        Counted counted =
+                jobs.run(name, clips, frames, List.of("--layout", "packed", "--detector", model.toString(), python));
+        JsonNode estimate = estimate(jobs.output(name), clips, frames);
+        assertCounts(estimate, counted);
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.flowcut.activities.base.step;
 
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Shares the time of this process out among the steps in work. Added up over all steps, it is the time in which the process had
  * work: what its machine cost. Thread-safe.
@@ -11,7 +14,19 @@ public final class SharedTime {
     private double seconds;
     private long last = System.nanoTime();
 
+    private @Nullable BusyCores busy;
+
     private SharedTime() {}
+
+    /** Begins or ends measuring the CPU time of steps. That describes a job only in a process that takes all of its steps. */
+    public synchronized void measureCpu(boolean measures) {
+        busy = measures ? new BusyCores() : null;
+    }
+
+    /** The mean number of cores that were busy while this process had work; empty where that is not measured. */
+    public synchronized Optional<Double> busyCores() {
+        return Optional.ofNullable(busy).flatMap(BusyCores::mean);
+    }
 
     public Share begin() {
         return new Share();
@@ -22,6 +37,9 @@ public final class SharedTime {
         long now = System.nanoTime();
         if (steps > 0) {
             seconds += (now - last) * 1e-9 / steps;
+        }
+        if (busy != null && moreSteps != 0) {
+            busy.proceed(steps > 0);
         }
         last = now;
         steps += moreSteps;

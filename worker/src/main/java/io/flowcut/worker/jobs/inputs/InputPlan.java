@@ -24,10 +24,36 @@ import java.util.Map;
  * @param skipped why each video is skipped that cannot be opened, and each faulty row of a list
  */
 public record InputPlan(Map<String, String> videos, List<String> skipped, List<LeftOutFiles> leftOut) {
-    public static InputPlan of(List<String> inputs, FlowCutConfig config, Storage storage) {
-        Preparation.Inputs found = new Preparation(
-                        storage, config, /* attributes= */ false, StepProgress.UNSHOWN, note -> {})
+
+    /** @param frames those that a job would label
+     * @param skipped the videos that cannot be opened, and the faulty rows of lists */
+    public record Size(long videos, long frames, long skipped) {}
+
+    /** Counts what a job would label, as a rule without decoding a frame. */
+    public static Size size(List<String> inputs, FlowCutConfig config, Storage storage) {
+        Preparation.Inputs found = resolve(inputs, config, storage);
+        long videos = 0;
+        long frames = 0;
+        long skipped = Iterables.size(found.unused().faulty());
+        for (VideoSource video : found.videos()) {
+            try {
+                frames += new VideoProber(storage).length(video).labelled().count();
+                videos++;
+            } catch (FlowCutException e) {
+                e.rethrowUnless(ErrorType.BAD_INPUT);
+                skipped++;
+            }
+        }
+        return new Size(videos, frames, skipped);
+    }
+
+    private static Preparation.Inputs resolve(List<String> inputs, FlowCutConfig config, Storage storage) {
+        return new Preparation(storage, config, /* attributes= */ false, StepProgress.UNSHOWN, note -> {})
                 .resolve(inputs, config.pipeline(), new KnownVideos());
+    }
+
+    public static InputPlan of(List<String> inputs, FlowCutConfig config, Storage storage) {
+        Preparation.Inputs found = resolve(inputs, config, storage);
         Map<String, String> videos = new LinkedHashMap<>();
         List<String> skipped = new ArrayList<>();
         List<LeftOutFiles> leftOut = new ArrayList<>(found.unused().leftOut());
