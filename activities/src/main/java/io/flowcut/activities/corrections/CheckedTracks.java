@@ -1,5 +1,6 @@
 package io.flowcut.activities.corrections;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
@@ -8,6 +9,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.corrections.CorrectionFile.Video;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.doubts.Doubts;
@@ -42,6 +44,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +88,8 @@ public final class CheckedTracks {
     private ClassList writtenClasses;
 
     /** What is held in memory of a file. */
-    private record Stored(Video video, Instant modified, Set<String> classes) {}
+    private record Stored(
+            Video video, Instant modified, Set<String> classes, Set<Integer> numbers, boolean hasOpenTracks) {}
 
     /** A video before and after its corrections, with the class of each checked track by its number. */
     private record Applied(
@@ -103,21 +107,21 @@ public final class CheckedTracks {
         folder = folder(output);
         List<FileSystem.Entry> entries = new ArrayList<>();
         files.list(folder, entries::add);
-        Map<String, Video> labelled = null;
-        for (FileSystem.Entry entry : entries) {
-            String name = name(entry).orElse(null);
-            if (name == null) {
-                continue;
-            }
-            CorrectionFile content = read(name);
-            if (content.video() == null) {
-                // The run.json beside an earlier format still says which video had this id.
-                labelled = labelled == null ? labelledVideos() : labelled;
-                put(name, labelled.getOrDefault(name, Video.UNKNOWN), content.corrections());
-            } else {
-                note(name, content.video(), entry.modified(), content.tracks());
-            }
-        }
+        Supplier<Map<String, Video>> labelled = Suppliers.memoize(this::labelledVideos)::get;
+        Parallel.forEach(
+                folder,
+                entries,
+                entry -> name(entry).ifPresent(name -> {
+                    CorrectionFile content = readStored(name);
+                    synchronized (stored) {
+                        if (content.video() == null) {
+                            // The run.json beside an earlier format still says which video had this id.
+                            put(name, labelled.get().getOrDefault(name, Video.UNKNOWN), content.corrections());
+                        } else {
+                            note(name, content.video(), entry.modified(), content.tracks());
+                        }
+                    }
+                }));
         classes = entries.isEmpty() ? ClassList.NONE : ClassList.read(files, folder);
         writtenClasses = classes;
     }
@@ -170,7 +174,14 @@ public final class CheckedTracks {
 
     private void note(String name, Video video, Instant modified, List<CheckedTrack> tracks) {
         Set<String> used = tracks.stream().map(CheckedTrack::category).collect(Collectors.toSet());
-        Stored before = stored.put(name, new Stored(video, modified, used));
+        Stored before = stored.put(
+                name,
+                new Stored(
+                        video,
+                        modified,
+                        used,
+                        Corrections.numbers(tracks),
+                        tracks.stream().anyMatch(CheckedTrack::staysOpen)));
         if (before != null) {
             before.video().digests().forEach(digest -> byDigest.remove(digest, name));
         }
@@ -178,10 +189,12 @@ public final class CheckedTracks {
     }
 
     private CorrectionFile read(String name) {
+        return Optional.ofNullable(unwritten.get(name)).orElseGet(() -> readStored(name));
+    }
+
+    private CorrectionFile readStored(String name) {
         Location file = folder.resolve(name + ENDING);
-        return Optional.ofNullable(unwritten.get(name))
-                .or(() -> CorrectionFile.read(files, file))
-                .orElseThrow(() -> FlowCutException.badInput(file, "missing"));
+        return CorrectionFile.read(files, file).orElseThrow(() -> FlowCutException.badInput(file, "missing"));
     }
 
     private Set<String> files(VideoInfo video) {
@@ -442,16 +455,32 @@ public final class CheckedTracks {
 
     /** Whether a track that {@link #applyToAll} gave a video is a checked one. */
     public boolean isChecked(VideoInfo video, int track) {
-        Applied corrected = applied.get(video.source().videoId());
-        return corrected != null && corrected.names().containsKey(track);
+        return numbers(video).contains(track);
     }
 
     /** The numbers of all these tracks of a video, ascending. */
     public List<Integer> checkedTracks(VideoInfo video) {
+        return numbers(video).stream().sorted().toList();
+    }
+
+    private Set<Integer> numbers(VideoInfo video) {
         Applied corrected = applied.get(video.source().videoId());
-        return corrected == null
-                ? List.of()
-                : corrected.names().keySet().stream().sorted().toList();
+        return corrected != null
+                ? corrected.names().keySet()
+                : plainFile(video).map(Stored::numbers).orElse(Set.of());
+    }
+
+    /** Whether the numbers of a video's checked tracks are known without applying its corrections. */
+    public boolean knowsNumbers(VideoInfo video) {
+        return plainFile(video).isPresent();
+    }
+
+    /** The only file of a video, if its tracks keep their numbers. Open and borrowed tracks may get others. */
+    private Optional<Stored> plainFile(VideoInfo video) {
+        return named(video)
+                .filter(name -> files(video).size() == 1)
+                .map(stored::get)
+                .filter(file -> !file.hasOpenTracks());
     }
 
     /** A file whose video nothing tells, as one of an earlier format that was copied here, is known by the tracks that it was made on. */

@@ -18,9 +18,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -43,38 +41,61 @@ public record MaskExport(ArtifactStore store, FrameNames names) {
      * @return number of images
      */
     public int process(VideoResult video, OutputFolder output, StepProgress progress) {
-        return process(video, output, name -> Optional.empty(), progress);
+        output.tidy(folder(video));
+        try (MaskSpill spill = MaskSpill.beside(store, progress)) {
+            return write(video, layers(video, spill), frame -> true, output, progress);
+        }
     }
 
-    /** @param earlier the file of a name that the labels had before a correction, which most often leaves it as it is */
-    public int process(
-            VideoResult video, OutputFolder output, Function<String, Optional<byte[]>> earlier, StepProgress progress) {
+    /**
+     * Writes only the images whose pixels differ from those of other tracks of the same video.
+     *
+     * @return number of images
+     */
+    public int processChanges(VideoResult video, VideoResult earlier, OutputFolder output, StepProgress progress) {
+        try (MaskSpill spill = MaskSpill.beside(store, progress)) {
+            LayeredMasks masks = layers(video, spill);
+            LayeredMasks before = layers(earlier, spill);
+            return write(video, masks, frame -> masks.differs(before, frame), output, progress);
+        }
+    }
+
+    private static String folder(VideoResult video) {
+        return OutputNames.MASKS + "/" + SafeNames.require(video.videoId(), "video id");
+    }
+
+    private LayeredMasks layers(VideoResult video, MaskSpill spill) {
+        return new LayeredMasks(
+                video.info().width(),
+                video.info().height(),
+                VideoTracks.read(store, video, spill).tracks().stream()
+                        .filter(track -> track.id() <= MAX_ID)
+                        .map(track -> new LayeredMasks.Layer(track.id(), track.masks()))
+                        .toList());
+    }
+
+    private int write(
+            VideoResult video, LayeredMasks masks, IntPredicate wanted, OutputFolder output, StepProgress progress) {
         List<String> frameNames = names.of(video.info());
-        String folder = OutputNames.MASKS + "/" + SafeNames.require(video.videoId(), "video id") + "/";
-        output.tidy(OutputNames.MASKS + "/" + video.videoId());
+        String folder = folder(video) + "/";
         LabelledFrames labelled = video.info().labelled();
         StepProgress written = progress.counting("masks written", labelled.count());
-        try (MaskSpill spill = MaskSpill.beside(store, progress)) {
-            LayeredMasks masks = new LayeredMasks(
-                    video.info().width(),
-                    video.info().height(),
-                    VideoTracks.read(store, video, spill).tracks().stream()
-                            .filter(track -> track.id() <= MAX_ID)
-                            .map(track -> new LayeredMasks.Layer(track.id(), track.masks()))
-                            .toList());
-            LastImage last = new LastImage();
-            Map<String, byte[]> batch = new LinkedHashMap<>();
-            for (int i = 0; i < labelled.count(); i++) {
-                String name = folder + frameNames.get(labelled.frame(i)) + ".png";
-                batch.put(name, last.encode(masks.paint(labelled.frame(i)), () -> earlier.apply(name)));
-                if (batch.size() == BATCH || i + 1 == labelled.count()) {
-                    output.writeAll(batch);
-                    batch.clear();
-                }
-                written.finished(i + 1);
+        LastImage last = new LastImage();
+        Map<String, byte[]> batch = new LinkedHashMap<>();
+        int images = 0;
+        for (int i = 0; i < labelled.count(); i++) {
+            int frame = labelled.frame(i);
+            if (wanted.test(frame)) {
+                batch.put(folder + frameNames.get(frame) + ".png", last.encode(masks.paint(frame)));
+                images++;
             }
+            if (batch.size() == BATCH || i + 1 == labelled.count()) {
+                output.writeAll(batch);
+                batch.clear();
+            }
+            written.finished(i + 1);
         }
-        return labelled.count();
+        return images;
     }
 
     /** Most frames of an idle camera have the labels of the one before. */
@@ -83,11 +104,11 @@ public record MaskExport(ArtifactStore store, FrameNames names) {
         private byte @Nullable [] high;
         private byte[] file = new byte[0];
 
-        byte[] encode(LabelMap map, Supplier<Optional<byte[]>> earlier) {
+        byte[] encode(LabelMap map) {
             if (!Arrays.equals(map.labels(), labels) || !Arrays.equals(map.high(), high)) {
                 labels = map.labels().clone();
                 high = map.high() == null ? null : map.high().clone();
-                file = PalettePng.encode(map, earlier.get().orElse(new byte[0]));
+                file = PalettePng.encode(map);
             }
             return file;
         }

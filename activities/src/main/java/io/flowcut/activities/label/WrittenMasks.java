@@ -28,11 +28,16 @@ public final class WrittenMasks {
     }
 
     public WrittenMasks(FileSystem files, Location output, StepProgress progress) {
+        this(files, output, foldersIn(files, output.resolve(OutputNames.MASKS)), progress);
+    }
+
+    /** Counts only the masks of some videos, given by their ids. */
+    public WrittenMasks(FileSystem files, Location output, List<String> videos, StepProgress progress) {
         Location masks = output.resolve(OutputNames.MASKS);
         StepProgress counted = progress.tally("masks counted");
         Parallel.forEach(
                 masks,
-                foldersIn(files, masks),
+                videos,
                 video -> files.list(masks.resolve(video), file -> {
                     counted.finished(0);
                     if (!file.folder() && file.location().name().endsWith(".png")) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,22 @@ public final class LayeredMasks {
             covered = covered == null ? mask : covered.or(mask);
         }
         return visible;
+    }
+
+    /** Whether a frame has other labels than in other masks of the same video. It is painted only where its masks differ. */
+    public boolean differs(LayeredMasks other, int frame) {
+        if ((high == null) != (other.high == null)) {
+            return true;
+        }
+        return !masks(frame).equals(other.masks(frame))
+                && !(Arrays.equals(paint(frame).labels(), other.paint(frame).labels())
+                        && Arrays.equals(high, other.high));
+    }
+
+    private List<Map.Entry<Integer, Rle>> masks(int frame) {
+        return frames.at(frame).stream()
+                .map(seen -> Map.entry(seen.track().label(), seen.pixels()))
+                .toList();
     }
 
     /** The labels of a frame; their array is used again by the next call. */

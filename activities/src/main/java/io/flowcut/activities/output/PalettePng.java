@@ -20,8 +20,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.DataFormatException;
-import java.util.zip.Inflater;
 import javax.imageio.ImageIO;
 import javax.imageio.stream.MemoryCacheImageInputStream;
 
@@ -74,11 +72,6 @@ public final class PalettePng {
      * twice as long and makes nothing of labels smaller.
      */
     public static byte[] encode(LabelMap map) {
-        return encode(map, new byte[0]);
-    }
-
-    /** The same, with the compressed rows of an earlier file where they are these. So a correction rewrites only the files that it changes. */
-    public static byte[] encode(LabelMap map, byte[] earlier) {
         int width = map.width();
         byte[] high = map.high();
         int length = (high == null ? width : 2 * width) + 1;
@@ -99,8 +92,7 @@ public final class PalettePng {
         if (high == null) {
             write(png, PLTE, palette());
         }
-        byte[] packed = reused(earlier, png.size(), rows).orElseGet(() -> SparseDeflater.deflate(rows));
-        write(png, IDAT, packed);
+        write(png, IDAT, SparseDeflater.deflate(rows));
         write(png, IEND, new byte[0]);
         return png.toByteArray();
     }
@@ -114,29 +106,6 @@ public final class PalettePng {
     /** Of the type and the content of the chunk that begins at some place. */
     private static int checksum(byte[] png, int at, int length) {
         return Hashing.crc32().hashBytes(png, at + 4, length + 4).asInt();
-    }
-
-    /** @param at where a file of this class has its one chunk of rows */
-    private static Optional<byte[]> reused(byte[] png, int at, byte[] rows) {
-        if (png.length <= at + 2 * CHUNK || ByteBuffer.wrap(png).getInt(at) != png.length - at - 2 * CHUNK) {
-            return Optional.empty();
-        }
-        byte[] packed = Arrays.copyOfRange(png, at + 2 * Integer.BYTES, png.length - CHUNK - Integer.BYTES);
-        Inflater inflater = new Inflater();
-        try {
-            inflater.setInput(packed);
-            byte[] found = new byte[rows.length + 1];
-            int length = inflater.inflate(found);
-            boolean same = inflater.finished()
-                    && inflater.getRemaining() == 0
-                    && Arrays.equals(found, 0, length, rows, 0, rows.length);
-            return same ? Optional.of(packed) : Optional.empty();
-        } catch (DataFormatException e) {
-            // A damaged file is replaced like one with other labels.
-            return Optional.empty();
-        } finally {
-            inflater.end();
-        }
     }
 
     /** Reads a file as {@link #decode} does. One that is missing or cannot be read is a BadInput too. */

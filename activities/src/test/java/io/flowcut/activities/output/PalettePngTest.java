@@ -15,25 +15,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Random;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
 
 class PalettePngTest {
-
-    @Test
-    void anEarlierFileNeverChangesWhatIsWritten() {
-        LabelMap map = new LabelMap(3, 2, new byte[] {0, 1, 1, 0, 2, 2});
-        byte[] fresh = PalettePng.encode(map);
-        byte[] damaged = fresh.clone();
-        damaged[damaged.length - 24] ^= 1;
-        byte[] other = PalettePng.encode(new LabelMap(3, 2, new byte[] {0, 1, 1, 0, 2, 0}));
-
-        for (byte[] earlier : List.of(fresh, damaged, other, Arrays.copyOf(fresh, 830), new byte[3])) {
-            assertThat(PalettePng.encode(map, earlier)).isEqualTo(fresh);
-        }
-    }
 
     @Test
     void hasTheColoursOfPascalVoc() {

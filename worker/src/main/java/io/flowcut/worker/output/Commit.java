@@ -24,17 +24,32 @@ import java.util.stream.Stream;
  *
  * @param staging the name of the folder that has the files
  * @param masks the folders of PNGs that are replaced by the staged ones
+ * @param changedMasks those of which only the changed PNGs are staged
  * @param outdatedMasks those that go
  * @param ownFiles the content of small files in {@code .flowcut}, by their paths in the output
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-record Commit(String staging, List<String> masks, List<String> outdatedMasks, Map<String, String> ownFiles) {
+record Commit(
+        String staging,
+        List<String> masks,
+        List<String> changedMasks,
+        List<String> outdatedMasks,
+        Map<String, String> ownFiles) {
+    Commit {
+        // The journals of earlier releases lack it.
+        changedMasks = changedMasks == null ? List.of() : changedMasks;
+    }
+
     /** The folders of PNGs that a commit changes. */
-    record Masks(List<String> replaced, List<String> outdated) {
-        static final Masks ALL = new Masks(List.of(OutputNames.MASKS), List.of());
+    record Masks(List<String> replaced, List<String> changed, List<String> outdated) {
+        static final Masks ALL = new Masks(List.of(OutputNames.MASKS), List.of(), List.of());
 
         static Masks ofVideos(Collection<String> replaced, Collection<String> outdated) {
-            return new Masks(folders(replaced), folders(outdated));
+            return ofVideos(replaced, List.of(), outdated);
+        }
+
+        static Masks ofVideos(Collection<String> replaced, Collection<String> changed, Collection<String> outdated) {
+            return new Masks(folders(replaced), folders(changed), folders(outdated));
         }
 
         private static List<String> folders(Collection<String> videos) {
@@ -88,6 +103,16 @@ record Commit(String staging, List<String> masks, List<String> outdatedMasks, Ma
         for (String folder : masks) {
             moves.requireTurn().run();
             files.replaceFolder(below(place, folder), below(root, folder), moves);
+        }
+        for (String folder : changedMasks) {
+            moves.requireTurn().run();
+            List<FileSystem.Entry> images = new ArrayList<>();
+            files.list(below(place, folder), images::add);
+            Location target = below(root, folder);
+            Parallel.forEach(root, images, image -> {
+                files.move(image, target.resolve(image.location().name()));
+                moves.moved();
+            });
         }
         outdatedMasks.forEach(folder -> files.deleteAll(below(root, folder)));
         moves.requireTurn().run();

@@ -21,6 +21,7 @@ import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
+import io.flowcut.workflows.video.Warning;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.DigestOutputStream;
@@ -33,8 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The published labels of the videos that an edit did not touch. These videos are assembled without their masks, and then get their entries
@@ -46,8 +49,13 @@ final class EarlierLabels {
     private final Location root;
     private final CheckedTracks checked;
 
-    /** With their corrections, by id. Empty where the earlier files cannot be trusted. */
+    /** With their corrections, by id. Empty where the store does not know the published labels. */
     private final Map<String, VideoResult> kept = new HashMap<>();
+
+    /** All videos of the published labels, with the corrections that these have. Empty where that is not known. */
+    private final Map<String, VideoResult> published = new HashMap<>();
+
+    private final Optional<OutputManifest> run;
 
     /** @param found how the videos ended, before any correction */
     EarlierLabels(
@@ -60,29 +68,42 @@ final class EarlierLabels {
         store = output.storage().artifacts();
         root = output.root();
         this.checked = checked;
+        run = base.manifest()
+                .filter(one -> one.references().size() == 2 && one.digest().equals(base.digest()));
+        run.ifPresent(one -> published.putAll(byId(one.corrected())));
         // The first commit to an output of another format writes all of its entries.
-        boolean current = base.summary().formatVersion() == OutputFormat.CURRENT;
-        Optional<OutputManifest> run =
-                base.manifest().filter(one -> current && one.references().size() == 2 && arePublished(one.digest()));
-        if (run.isEmpty()) {
+        if (run.isEmpty() || base.summary().formatVersion() != OutputFormat.CURRENT) {
             return;
         }
+        // These warnings come from writing the entries of their videos.
+        Set<String> warned = base.summary().warningDetails().stream()
+                .filter(warning -> warning.is(Warning.DIVIDED_TRACKS) || warning.is(Warning.HIDDEN_TRACKS))
+                .flatMap(warning -> warning.videos().stream())
+                .collect(Collectors.toSet());
         Map<String, VideoResult> before = byId(run.get().found());
-        Map<String, VideoResult> after = byId(run.get().corrected());
+
         Map<String, VideoResult> now = byId(found);
         if (!before.keySet().equals(now.keySet())) {
             return;
         }
         now.forEach((id, video) -> {
-            VideoResult published = after.get(id);
+            VideoResult shown = published.get(id);
             VideoResult earlier = Objects.requireNonNull(before.get(id));
-            if (published != null
+            if (shown != null
                     && !changed.test(video)
+                    && !warned.contains(id)
                     && video.tracks().equals(earlier.tracks())
-                    && (checked.has(video.info()) || video.tracks().equals(published.tracks()))) {
-                kept.put(id, with(video, published, published.tracks(), published.segments()));
+                    && (checked.has(video.info()) || video.tracks().equals(shown.tracks()))) {
+                kept.put(id, with(video, shown, shown.tracks(), shown.segments()));
             }
         });
+    }
+
+    /** A video as the published labels have it; empty where that is not known, or where they were made of other frames. */
+    Optional<VideoResult> published(VideoResult video) {
+        return Optional.ofNullable(published.get(video.videoId()))
+                .filter(one -> one.info().digest().equals(video.info().digest())
+                        && one.info().labelled().equals(video.info().labelled()));
     }
 
     /** Whether both label files are in their place, and have this digest together. */
@@ -124,7 +145,7 @@ final class EarlierLabels {
      */
     OutputBuilder.Assembled assemble(Location staging, Function<FrameNames, OutputBuilder.Assembled> assembly) {
         FrameNames all = FrameNames.stored(store);
-        if (kept.isEmpty()) {
+        if (kept.isEmpty() || !arePublished(run.orElseThrow().digest())) {
             return assembly.apply(all);
         }
         ArtifactRef none = JsonLines.store(store, List.of());
@@ -134,6 +155,12 @@ final class EarlierLabels {
                 assembly.apply(video -> kept.containsKey(video.source().videoId())
                         ? Collections.nCopies(video.frames(), "")
                         : all.of(video)));
+    }
+
+    /** Stages packed labels. The corrections of a kept video are not applied again, and a batch of such videos stays as it is. */
+    OutputBuilder.Assembled assemblePacked(Function<FrameNames, OutputBuilder.Assembled> assembly) {
+        checked.standIn(video -> kept(video).filter(any -> checked.knowsNumbers(video.info())));
+        return assembly.apply(FrameNames.stored(store));
     }
 
     private Optional<VideoResult> kept(VideoResult video) {

@@ -125,6 +125,7 @@ public final class OutputWriter implements AutoCloseable {
         Commit commit = new Commit(
                 next.staging().place().name(),
                 next.masks().replaced(),
+                next.masks().changed(),
                 next.masks().outdated(),
                 ownFiles);
         temporary.remove(next.staging());

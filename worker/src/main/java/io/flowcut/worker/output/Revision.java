@@ -1,9 +1,9 @@
 package io.flowcut.worker.output;
 
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
-import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.collection.ClassNumbers;
 import io.flowcut.activities.collection.OutputSnapshot;
@@ -12,6 +12,7 @@ import io.flowcut.activities.corrections.CorrectionState;
 import io.flowcut.activities.label.EarlierBatches;
 import io.flowcut.activities.label.MaskExport;
 import io.flowcut.activities.label.OutputBuilder;
+import io.flowcut.activities.label.WrittenMasks;
 import io.flowcut.activities.output.CollectionChanges;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.GcRoots;
@@ -26,7 +27,6 @@ import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoResult;
-import io.flowcut.workflows.video.Warning;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -37,7 +37,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Commits labels that a person has changed: it brings the stored corrections into them, and may remove videos. It reads no video but for the report. For one use. */
 public final class Revision {
@@ -52,7 +51,6 @@ public final class Revision {
     /** The digests of the removed videos. Other views of the same files may have had their corrections. */
     private final Set<String> removedContents = new HashSet<>();
 
-    private boolean reusesEntries;
     private SummaryWriter.Report report = SummaryWriter.Report.WRITTEN;
 
     /** @throws FlowCutException of type BadInput when run.json or the artifacts of the labels are missing */
@@ -102,12 +100,6 @@ public final class Revision {
         return labelled;
     }
 
-    /** For a caller that commits again and again: the videos whose corrections have not changed keep their entries in the label files. */
-    public Revision reusingEntries() {
-        reusesEntries = true;
-        return this;
-    }
-
     /** Leaves the report as it is, since it takes longer than the labels. */
     public Revision withoutReport() {
         report = SummaryWriter.Report.POSTPONED;
@@ -127,15 +119,15 @@ public final class Revision {
         CheckedTracks checked = new CheckedTracks(files, output.root().uri(), store, found);
         Predicate<VideoResult> changed = changed(corrections, checked);
         Staging staging = writer.stage();
-        List<String> withNewMasks =
-                facts.config().pipeline().dataset().packed() ? List.of() : stageMasks(staging, facts, checked, changed);
-        OutputBuilder.Assembled assembled = assemble(staging, facts, checked, changed);
-        Iterable<VideoResult> videos =
-                new Outcomes(store).labelled(assembled.result().outcomes());
-        Set<String> outdated = base.idsInTheFiles();
-        videos.forEach(video -> outdated.remove(video.videoId()));
-        Commit.Masks masks = Commit.Masks.ofVideos(withNewMasks, outdated);
-        staging.requireMasks(videos, masks, writer.progress());
+        EarlierLabels earlier = new EarlierLabels(output, base, found, checked, changed);
+        boolean packed = facts.config().pipeline().dataset().packed();
+        Commit.Masks masks = packed
+                ? Commit.Masks.ofVideos(List.of(), outdated())
+                : stageMasks(staging, facts, checked, changed, earlier);
+        OutputBuilder.Assembled assembled = assemble(staging, facts, checked, earlier);
+        if (packed) {
+            staging.requireParts();
+        }
         Optional<OutputManifest> manifest = Optional.of(
                 assembled.manifest().withCorrections(corrections.after(checked).files()));
         new SummaryWriter(
@@ -171,28 +163,48 @@ public final class Revision {
         return video -> contents.contains(video.info().digest());
     }
 
-    /** Returns the ids of the videos whose PNGs were staged. */
-    private List<String> stageMasks(
-            Staging staging, SummaryFacts facts, CheckedTracks checked, Predicate<VideoResult> changed) {
-        Location root = output.root();
-        // In S3, to fetch a mask takes longer than to compress it.
-        Function<String, Optional<byte[]>> earlierMask =
-                name -> root.path().flatMap(local -> files.read(root.resolve(name)));
+    /** The ids of the videos that leave the output. */
+    private Set<String> outdated() {
+        Set<String> outdated = base.idsInTheFiles();
+        new Outcomes(store).labelled(found).forEach(video -> outdated.remove(video.videoId()));
+        return outdated;
+    }
+
+    /** Stages the PNGs whose pixels change. A video gets all of them again if some are missing, or if its published tracks are not known. */
+    private Commit.Masks stageMasks(
+            Staging staging,
+            SummaryFacts facts,
+            CheckedTracks checked,
+            Predicate<VideoResult> changed,
+            EarlierLabels earlier) {
+        List<VideoResult> videos = Streams.stream(new Outcomes(store).labelled(found))
+                .filter(changed)
+                .toList();
+        WrittenMasks written = new WrittenMasks(
+                files, output.root(), videos.stream().map(VideoResult::videoId).toList(), writer.progress());
         MaskExport export = new MaskExport(store, FrameNames.stored(store));
         OutputFolder folder = new OutputFolder(files, staging.place().uri());
-        List<String> staged = new ArrayList<>();
-        for (VideoResult video : new Outcomes(store).labelled(found)) {
-            if (changed.test(video)) {
-                export.process(
-                        checked.apply(video, facts.config().pipeline().matching()), folder, earlierMask, frames -> {});
-                staged.add(video.videoId());
+        List<String> whole = new ArrayList<>();
+        List<String> partial = new ArrayList<>();
+        for (VideoResult video : videos) {
+            VideoResult corrected =
+                    checked.apply(video, facts.config().pipeline().matching());
+            Optional<VideoResult> published = earlier.published(video)
+                    .filter(one -> written.count(video.info())
+                                    == video.info().labelled().count()
+                            && store.present(one.tracks()).isPresent());
+            if (published.isEmpty()) {
+                export.process(corrected, folder, frames -> {});
+                whole.add(video.videoId());
+            } else if (export.processChanges(corrected, published.get(), folder, frames -> {}) > 0) {
+                partial.add(video.videoId());
             }
         }
-        return staged;
+        return Commit.Masks.ofVideos(whole, partial, outdated());
     }
 
     private OutputBuilder.Assembled assemble(
-            Staging staging, SummaryFacts facts, CheckedTracks checked, Predicate<VideoResult> changed) {
+            Staging staging, SummaryFacts facts, CheckedTracks checked, EarlierLabels earlier) {
         PipelineConfig pipeline = facts.config().pipeline();
         OutputRequest request =
                 new OutputRequest(facts.name(), found, pipeline, staging.place().uri());
@@ -212,15 +224,8 @@ public final class Revision {
                 .after(changes)
                 .numbering(numbers)
                 .process(request, facts.labelledBy(), folder, checked, entries -> {});
-        if (pipeline.dataset().packed() || !reusesEntries) {
-            return assembly.apply(FrameNames.stored(store));
-        }
-        // These warnings come from writing the entries of their videos.
-        Set<String> warned = base.summary().warningDetails().stream()
-                .filter(warning -> warning.is(Warning.DIVIDED_TRACKS) || warning.is(Warning.HIDDEN_TRACKS))
-                .flatMap(warning -> warning.videos().stream())
-                .collect(Collectors.toSet());
-        return new EarlierLabels(output, base, found, checked, changed.or(video -> warned.contains(video.videoId())))
-                .assemble(staging.place(), assembly);
+        return pipeline.dataset().packed()
+                ? earlier.assemblePacked(assembly)
+                : earlier.assemble(staging.place(), assembly);
     }
 }

@@ -158,10 +158,8 @@ final class Staging {
 
     /** @throws FlowCutException of type Storage unless the output will have all masks of some videos after a commit */
     void requireMasks(Iterable<VideoResult> videos, Commit.Masks changed, StepProgress progress) {
-        Location labels = nextLabelFile();
-        if (labels.name().equals(OutputNames.PACKED)) {
-            PackedManifest manifest = PackedManifest.read(files, labels.parent());
-            new PackedFolder(files, root).requireParts(manifest, new PackedFolder(files, place).parts());
+        if (nextLabelFile().name().equals(OutputNames.PACKED)) {
+            requireParts();
             return;
         }
         WrittenMasks staged = new WrittenMasks(files, place, progress);
@@ -178,6 +176,12 @@ final class Staging {
                         folder, "holds " + masks + " masks for " + frames + " frames; label again", null);
             }
         }
+    }
+
+    /** @throws FlowCutException of type Storage unless packed labels will have all their parts after a commit */
+    void requireParts() {
+        PackedManifest manifest = PackedManifest.read(files, nextLabelFile().parent());
+        new PackedFolder(files, root).requireParts(manifest, new PackedFolder(files, place).parts());
     }
 
     /** Deletes labels that will not be committed. Their label file goes first, so that no later attempt takes the masks that are left for all of them. */

@@ -193,7 +193,7 @@ final class Publisher extends BackgroundTask {
             unreported = !withReport;
         }
         // Edits go on meanwhile. One that this commit sees only in part is written again by the next.
-        Revision revision = new Revision(writer).reusingEntries();
+        Revision revision = new Revision(writer);
         (withReport ? revision : revision.withoutReport()).commit(replace -> unnoticed(stamps, replace));
     }
 

@@ -170,7 +170,7 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
     /** Writes the labels as a review does. */
     void commitEdits() {
         try (OutputWriter writer = output().write(Duration.ZERO)) {
-            new Revision(writer).reusingEntries().withoutReport().commit();
+            new Revision(writer).withoutReport().commit();
         }
     }
 

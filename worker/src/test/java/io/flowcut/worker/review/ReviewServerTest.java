@@ -420,6 +420,8 @@ class ReviewServerTest {
             String report = Files.readString(out.resolve(OutputNames.REPORT));
 
             Files.delete(out.resolve(OutputNames.REPORT));
+            // Without this file, no entry can be taken from the earlier labels.
+            Files.delete(out.resolve(OutputNames.SEGMENTS));
             try (OutputWriter writer = new Output(config, out.toString(), storage).write(Duration.ZERO)) {
                 new Revision(writer).commit();
             }
