@@ -2,6 +2,7 @@ package io.flowcut.workflows;
 
 import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
+import io.flowcut.workflows.select.OpenedSelection;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.upgrade.AddedFields;
 import java.lang.reflect.RecordComponent;
@@ -34,6 +35,18 @@ public final class WorkflowIds {
                 .add("output", request.output())
                 .addRecord("config", request.config())
                 .id("flowcut-");
+    }
+
+    /** The content of the manifest counts, and it holds the settings. */
+    public static String selection(OpenedSelection opened) {
+        OpenedSelection.Choice asked = opened.choice().orElseThrow();
+        return new WorkflowIds(opened.name())
+                .add("manifest", opened.manifest().sha256())
+                .add("output", opened.output())
+                .add("clips", asked.clips())
+                .add("seconds", asked.seconds())
+                .add("unlike", asked.unlike().orElse(""))
+                .id("flowcut-selection-");
     }
 
     public static String assembly(AssemblyRequest request) {

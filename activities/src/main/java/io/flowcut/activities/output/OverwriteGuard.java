@@ -104,9 +104,13 @@ public record OverwriteGuard(FileSystem files, Location folder, boolean replace)
         return value;
     }
 
+    /** Refuses what {@link #write} would refuse, and changes nothing. */
+    public void requireOwn(Map<String, String> results) {
+        requireOwn(results, read());
+    }
+
     /** Returns the files at these paths that FlowCut wrote for any result, and that nobody has changed since. */
-    private Set<String> reserve(Map<String, String> results) {
-        Map<String, Written> recorded = read();
+    private Set<String> requireOwn(Map<String, String> results, Map<String, Written> recorded) {
         Set<String> earlier = new HashSet<>();
         forEachFile(results.keySet(), (path, file) -> {
             Optional<Written> record = selfAndParents(path)
@@ -119,6 +123,12 @@ public record OverwriteGuard(FileSystem files, Location folder, boolean replace)
                 refuseFile(file);
             }
         });
+        return earlier;
+    }
+
+    private Set<String> reserve(Map<String, String> results) {
+        Map<String, Written> recorded = read();
+        Set<String> earlier = requireOwn(results, recorded);
         Map<String, Written> reserved = new TreeMap<>(recorded);
         results.keySet().forEach(path -> reserved.put(path, new Written(resultOf(path, results), "")));
         if (!reserved.equals(recorded)) {

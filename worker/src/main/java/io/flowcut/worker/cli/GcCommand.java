@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.GcRoots;
 import io.flowcut.activities.output.KeptInputs;
+import io.flowcut.activities.output.KeptScans;
 import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.worker.config.StorageConfig;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -90,8 +92,10 @@ final class GcCommand extends BaseCommand {
             Optional<String> output = OutputManifest.read(key, manifest).map(OutputManifest::output);
             List<String> named = forgotten.stream()
                     .filter(given -> output.map(uri -> isSame(given, uri))
-                            .orElseGet(() ->
-                                    key.equals(KeptInputs.id(Location.of(given).uri()))))
+                            .orElseGet(() -> Stream.of(
+                                            KeptInputs.id(Location.of(given).uri()),
+                                            KeptScans.id(Location.of(given).uri()))
+                                    .anyMatch(key::equals)))
                     .toList();
             unknown.removeAll(named);
             if (named.isEmpty()) {

@@ -26,7 +26,7 @@ final class HelpPages {
 
     /** Headings, each with the names of its commands between spaces. */
     private static final Map<String, String> COMMANDS = ImmutableMap.of(
-            "Label videos", "demo label remove models config doctor",
+            "Label videos", "demo select label remove models config doctor",
             "Correct and export labels", "review import export",
             "Train a model and use it", "self-train dataset train predict",
             "Measure quality", "evaluate ablate generate",
@@ -38,6 +38,8 @@ final class HelpPages {
             "--frames --videos --measured --workers --price --cores",
             "Output",
             "--out --name --append --replace --layout --preview --register",
+            "Clips",
+            "--clips --seconds --unlike",
             "Method (by default, objects are found by their motion and appearance)",
             "--count --model --detector --learn-from --prompts --preset",
             "Classes (by default, every track is an \"object\")",

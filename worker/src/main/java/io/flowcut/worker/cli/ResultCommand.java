@@ -70,6 +70,7 @@ final class ResultCommand extends BaseCommand {
 
     private int report(ResultReader result) {
         return switch (result.kind()) {
+            case SELECTING -> new SelectionReporter(terminal(), output).report(result.selected());
             case LABELLING -> reporter(output).report(result.labelled(out, replace.wanted));
             case ASSEMBLING -> {
                 new DatasetReporter(terminal(), output).report(result.output(), result.assembled());

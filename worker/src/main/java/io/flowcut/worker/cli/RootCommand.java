@@ -22,6 +22,7 @@ import picocli.CommandLine.ScopeType;
         subcommands = {
             DemoCommand.class,
             GenerateCommand.class,
+            SelectCommand.class,
             LabelCommand.class,
             PredictCommand.class,
             TrainCommand.class,

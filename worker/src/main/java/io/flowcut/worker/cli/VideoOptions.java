@@ -1,8 +1,6 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,62 +14,18 @@ final class VideoOptions {
     static final String NOT_EVERY_INSTANCE =
             "objects that FlowCut did not find, such as those that stand still, count as background in these labels; label with --detector to get every instance of a class";
 
-    @Parameters(
-            arity = "1..*",
-            paramLabel = "INPUT",
-            description =
-                    "A video file or TIFF stack, a folder of frames, a folder of either, or a list (text, CSV, JSON lines);"
-                            + " each may be s3://bucket/key.")
+    static final String INPUTS =
+            "A video file or TIFF stack, a folder of frames, a folder of either, or a list (text, CSV, JSON lines);"
+                    + " each may be s3://bucket/key.";
+
+    @Parameters(arity = "1..*", paramLabel = "INPUT", description = INPUTS)
     List<String> inputs;
 
     @Option(names = "--name", paramLabel = "NAME", description = "Name of the dataset; default: that of the folder.")
     Optional<String> name = Optional.empty();
 
-    @Option(
-            names = "--start",
-            paramLabel = "TIME",
-            description = "Label from here on: seconds (90), a time (1:30) or a frame number (2250f).")
-    private Optional<String> start = Optional.empty();
-
-    @Option(names = "--end", paramLabel = "TIME", description = "Label up to here.")
-    private Optional<String> end = Optional.empty();
-
-    @Option(
-            names = "--fps",
-            paramLabel = "RATE",
-            description = "Label only this many frames a second: 10, 29.97 or 30000/1001.")
-    private Optional<String> fps = Optional.empty();
-
-    @Option(
-            names = "--region",
-            paramLabel = "AREA",
-            description =
-                    "Look only here: X,Y,WIDTH,HEIGHT in pixels, percent or fractions, or a mask image (white = inside). Repeatable.")
-    private List<String> region = new ArrayList<>();
-
-    @Option(
-            names = "--arena",
-            paramLabel = "FILE",
-            description = "Look only in the regions of this arena.yaml, which you draw with flowcut review --serve.")
-    Optional<String> arena = Optional.empty();
-
-    @Option(
-            names = "--ignore",
-            paramLabel = "AREA",
-            description = "Ignore this area, written like --region. Repeatable.")
-    private List<String> ignore = new ArrayList<>();
-
-    @Option(
-            names = "--channel",
-            paramLabel = "N",
-            description = "The channel of a TIFF stack or a folder to label, from 1.")
-    private Optional<String> channel = Optional.empty();
-
-    @Option(
-            names = "--slice",
-            paramLabel = "N",
-            description = "The slice (depth) of a TIFF stack or a folder to label, from 1.")
-    private Optional<String> slice = Optional.empty();
+    @Mixin
+    private FootageOptions footage;
 
     @Mixin
     private MethodOptions method;
@@ -88,24 +42,7 @@ final class VideoOptions {
         List<String> settings = new ArrayList<>();
         layout.ifPresent(name -> settings.add("dataset.layout=" + MethodOptions.notBlank(name, "--layout")));
         settings.addAll(method.settings());
-        start.ifPresent(time -> settings.add("footage.start=" + time));
-        end.ifPresent(time -> settings.add("footage.end=" + time));
-        fps.ifPresent(rate -> settings.add("footage.fps=" + rate));
-        channel.ifPresent(number -> settings.add("footage.channel=" + number));
-        slice.ifPresent(number -> settings.add("footage.slice=" + number));
-        if (arena.filter(file -> !FootageConfig.isArenaFile(file)).isPresent()) {
-            throw FlowCutException.config("--arena: " + arena.get() + " is no .yaml file; expected an arena.yaml");
-        }
-        if (arena.isPresent() && !region.isEmpty()) {
-            throw FlowCutException.config("--arena takes the place of --region; give one of them");
-        }
-        arena.ifPresent(file -> settings.add("footage.region=" + file));
-        if (!region.isEmpty()) {
-            settings.add("footage.region=" + String.join(";", region));
-        }
-        if (!ignore.isEmpty()) {
-            settings.add("footage.ignore=" + String.join(";", ignore));
-        }
+        settings.addAll(footage.settings());
         return settings;
     }
 

@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 
 /** Kinds of jobs, by the types of their workflows. */
 public enum JobKind {
+    SELECTING("select", "SelectClips"),
     LABELLING(JobRun.LABELLING, "LabelVideos"),
     ASSEMBLING(JobRun.ASSEMBLING, "AssembleDataset"),
     TRAINING("train", "TrainModel"),

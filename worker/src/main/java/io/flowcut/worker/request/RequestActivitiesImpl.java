@@ -92,7 +92,7 @@ final class RequestActivitiesImpl implements RequestActivities {
         return ActivityBoundary.call(progress -> job().open(() -> read.apply(progress)));
     }
 
-    private CurrentJob job() {
+    CurrentJob job() {
         return new CurrentJob(worker, storage, new RunTracking(environment));
     }
 

@@ -1,6 +1,9 @@
 package io.flowcut.worker.request;
 
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.select.ScanActivitiesImpl;
+import io.flowcut.activities.select.StoredScans;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.jobs.tracking.TrackJobActivitiesImpl;
 import io.flowcut.worker.service.Pipeline;
@@ -24,11 +27,20 @@ public final class RequestPipeline implements Pipeline {
     public Steps open(Storage storage, FlowCutConfig config) {
         Steps steps = pipeline.open(storage, config);
         RequestActivitiesImpl requests = new RequestActivitiesImpl(storage, config, environment);
+        // Scans run on the CPU, so that they are the same on every worker.
+        ModelRuntime runtime =
+                new ModelRuntime(config.models().open(), "cpu", config.models().threads());
+        StoredScans scans = new StoredScans(storage, runtime);
         List<Object> activities = new ArrayList<>(steps.activities());
         activities.addAll(List.of(
                 requests,
-                new SelfTrainActivitiesImpl(requests),
+                new ScanActivitiesImpl(scans),
+                new SelectActivitiesImpl(requests, scans),
+                new SelfTrainActivitiesImpl(requests, scans),
                 new TrackJobActivitiesImpl(storage.files(), environment)));
-        return new Steps(storage.artifacts(), activities, steps.hostQueue(), steps.check(), steps.release());
+        return new Steps(storage.artifacts(), activities, steps.hostQueue(), steps.check(), () -> {
+            runtime.close();
+            steps.release().run();
+        });
     }
 }

@@ -5,9 +5,9 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.output.StagingFolder;
+import io.flowcut.activities.select.StoredScans;
 import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
 import io.flowcut.activities.training.sampling.CollectionSample;
-import io.flowcut.activities.training.sampling.CollectionSampler;
 import io.flowcut.worker.comparison.LabelComparison;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.SelfTrainingRun;
@@ -17,6 +17,7 @@ import io.flowcut.worker.jobs.opening.LabellingOpener;
 import io.flowcut.worker.jobs.opening.Opening;
 import io.flowcut.worker.jobs.opening.SelfTrainingOpener;
 import io.flowcut.worker.jobs.ownership.JobOutput;
+import io.flowcut.worker.selection.SampleChooser;
 import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.api.Comparison;
 import io.flowcut.workflows.api.LabelRequest;
@@ -35,7 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Opens a self-training, and does what lies between its stages. */
-record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTrainActivities {
+record SelfTrainActivitiesImpl(RequestActivitiesImpl requests, StoredScans scans) implements SelfTrainActivities {
 
     /** The copy keeps the tracks that the labels drop, since these become the refuted and the doubtful pseudo-labels. */
     private static final double LOWEST_SCORE = 0.1;
@@ -71,7 +72,7 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests) implements SelfTr
                             .toList();
             int count = stages.training().config().rounds().sample();
             CollectionSample sample =
-                    new CollectionSampler(requests.storage(), videos, count, progress).process(earlier, round, unlike);
+                    new SampleChooser(scans, videos, stages.output(), progress).choose(earlier, round, count, unlike);
             sample.write(files(), root);
             return cleared(labels.openFound(sample.sources(videos), all.config()));
         });

@@ -8,6 +8,7 @@ import io.flowcut.worker.service.Pipeline.Steps;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
+import io.flowcut.workflows.request.SelectClipsImpl;
 import io.flowcut.workflows.request.SelfTrainImpl;
 import io.flowcut.workflows.request.TrainModelImpl;
 import io.flowcut.workflows.tracking.TrackJobActivities;
@@ -164,6 +165,7 @@ final class QueueWorkers extends AroundActivities {
             } else {
                 worker.registerWorkflowImplementationTypes(
                         VideoWorkflowImpl.class,
+                        SelectClipsImpl.class,
                         LabelVideosImpl.class,
                         AssembleDatasetImpl.class,
                         TrainModelImpl.class,

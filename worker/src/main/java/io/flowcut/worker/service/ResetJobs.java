@@ -17,7 +17,8 @@ import java.util.Set;
  * Opening the request brings the first two back, and the store has the steps that were finished.
  */
 final class ResetJobs extends WorkerInterceptorBase {
-    private static final Set<String> JOBS = Set.of("LabelVideos", "AssembleDataset", "TrainModel", "SelfTrain");
+    private static final Set<String> JOBS =
+            Set.of("SelectClips", "LabelVideos", "AssembleDataset", "TrainModel", "SelfTrain");
 
     @Override
     public WorkflowInboundCallsInterceptor interceptWorkflow(WorkflowInboundCallsInterceptor next) {

@@ -18,7 +18,8 @@ class SecretsTest {
         RequestActivitiesImpl requests = new RequestActivitiesImpl(null, FlowCutConfig.DEFAULT, environment);
         List<Object> holders = List.of(
                 requests,
-                new SelfTrainActivitiesImpl(requests),
+                new SelfTrainActivitiesImpl(requests, null),
+                new SelectActivitiesImpl(requests, null),
                 new RequestPipeline(new StandardPipeline(environment), environment),
                 new ConfigLoader(environment),
                 new TrackingServer(environment, "1", "commit"),

@@ -15,8 +15,8 @@ import java.util.Set;
 /** Turns requests as users write them into those that name everything, and brings labels to their place. */
 @ActivityInterface
 public interface RequestActivities {
-    /** The types of the activities that read the requests of the four public workflows. */
-    Set<String> OPENINGS = Set.of("OpenLabels", "OpenAssembly", "OpenTraining", "OpenSelfTraining");
+    /** The types of the activities that read the requests of the public workflows. */
+    Set<String> OPENINGS = Set.of("OpenSelection", "OpenLabels", "OpenAssembly", "OpenTraining", "OpenSelfTraining");
 
     /**
      * A labelling request that was understood.

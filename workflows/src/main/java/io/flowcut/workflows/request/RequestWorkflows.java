@@ -5,6 +5,8 @@ import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.api.AssembleResult;
 import io.flowcut.workflows.api.LabelResult;
+import io.flowcut.workflows.api.SelectControls;
+import io.flowcut.workflows.api.SelectResult;
 import io.flowcut.workflows.api.SelfTrainControls;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainResult;
@@ -12,6 +14,9 @@ import io.flowcut.workflows.dataset.LabellingControls;
 import io.flowcut.workflows.dataset.LabellingOverview;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.select.OpenedSelection;
+import io.flowcut.workflows.select.ScanState;
+import io.flowcut.workflows.select.SelectionOverview;
 import io.flowcut.workflows.training.TrainingControls;
 import io.flowcut.workflows.training.TrainingRequest;
 import io.temporal.failure.ActivityFailure;
@@ -66,6 +71,21 @@ final class RequestWorkflows {
 
         @QueryMethod(name = LabellingOverview.QUERY)
         LabellingOverview overview();
+    }
+
+    @WorkflowInterface
+    public interface SelectClips extends SelectControls {
+        /**
+         * @param opened what a command, a parent or an earlier run of the workflow has opened already; else null
+         * @param earlier where that earlier run stopped; else null
+         * @return null where a self-training only has its videos scanned
+         */
+        @WorkflowMethod
+        @Nullable
+        SelectResult selectClips(Object request, @Nullable OpenedSelection opened, @Nullable ScanState earlier);
+
+        @QueryMethod(name = SelectionOverview.QUERY)
+        SelectionOverview overview();
     }
 
     @WorkflowInterface

@@ -14,10 +14,12 @@ import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.RoundsConfig;
+import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.SelfTrainActivities.Stages;
 import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
+import io.flowcut.workflows.select.OpenedSelection;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrainingActivities;
@@ -111,6 +113,9 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
         if (rounds.sample() == 0) {
             return finish(stages, round(request, stages, stages.labels(), stages.training()));
         }
+        if (Workflow.getVersion("scans on all workers", Workflow.DEFAULT_VERSION, 1) == 1) {
+            scan(request, stages);
+        }
         List<String> unlike = List.of();
         for (int round = 1; ; round++) {
             enter("sample");
@@ -128,13 +133,37 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
         }
     }
 
+    /** Fills the store with the scans that the sample is chosen from. One worker would otherwise scan all videos as it chooses. */
+    private void scan(Object request, Stages stages) {
+        stage(SelfTrainStage.SCAN);
+        track(new StagesReached(stages, finished, Optional.empty(), Stage.RUNNING, ""));
+        DatasetRequest all = stages.labels().request();
+        OpenedSelection opened = new OpenedSelection(
+                stages.name(),
+                stages.output(),
+                all.manifest(),
+                all.videos(),
+                Optional.empty(),
+                all.searchAttributes(),
+                Workflow.currentTimeMillis());
+        String id = SelfTrainStage.scanId(Workflow.getInfo().getWorkflowId());
+        execute(stages, SelfTrainStage.SCAN, "SelectClips", id, Object.class, request, opened);
+    }
+
     /** Its result has nothing of the parent run in MLflow yet. */
     private SelfTrainResult round(Object request, Stages stages, OpenedLabels first, TrainingRequest asked) {
         LabelResult labels = child(stages, SelfTrainStage.LABEL, LabelResult.class, request, first);
         if (asked.config().rounds().mirroredCopy()) {
             OpenedLabels copy = activities.to("List the mirrored copies").openCopy(stages, first);
             String id = SelfTrainStage.copyId(Workflow.getInfo().getWorkflowId());
-            execute(stages, SelfTrainStage.LABEL, id, LabelResult.class, request, copy);
+            execute(
+                    stages,
+                    SelfTrainStage.LABEL.label(),
+                    SelfTrainStage.LABEL.workflowType(),
+                    id,
+                    LabelResult.class,
+                    request,
+                    copy);
         }
         AssembleResult dataset = child(stages, SelfTrainStage.ASSEMBLE, AssembleResult.class, stages.assembly());
         boolean learns = stages.learning().isPresent();
@@ -182,22 +211,28 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
 
         stage(stage.label());
         track(new StagesReached(stages, finished, Optional.empty(), Stage.RUNNING, ""));
-        R made = execute(stages, stage, stage.workflowId(Workflow.getInfo().getWorkflowId()), type, arguments);
+        R made = execute(
+                stages,
+                stage.label(),
+                stage.workflowType(),
+                stage.workflowId(Workflow.getInfo().getWorkflowId()),
+                type,
+                arguments);
         finished = Optional.of(stage);
         done++;
         return made;
     }
 
-    private <R> R execute(Stages stages, SelfTrainStage stage, String id, Class<R> type, Object... arguments) {
+    private <R> R execute(Stages stages, String stage, String workflow, String id, Class<R> type, Object... arguments) {
         awaitRunning();
         ChildWorkflowOptions.Builder options = ChildWorkflowOptions.newBuilder()
                 .setWorkflowId(id)
                 .setWorkflowIdReusePolicy(WorkflowIdReusePolicy.WORKFLOW_ID_REUSE_POLICY_ALLOW_DUPLICATE)
-                .setStaticSummary("The stage " + stage.label() + " of " + Markdown.code(stages.name()));
-        ChildWorkflowStub child = Workflow.newUntypedChildWorkflowStub(stage.workflowType(), options.build());
+                .setStaticSummary("The stage " + stage + " of " + Markdown.code(stages.name()));
+        ChildWorkflowStub child = Workflow.newUntypedChildWorkflowStub(workflow, options.build());
         Promise<R> result = child.executeAsync(type, arguments);
         // An assembly is short, and cannot be paused.
-        if (stage != SelfTrainStage.ASSEMBLE) {
+        if (!stage.equals(SelfTrainStage.ASSEMBLE.label())) {
             child.getExecution().get();
             forwardPauses(id, result);
         }

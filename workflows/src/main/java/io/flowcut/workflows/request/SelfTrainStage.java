@@ -14,6 +14,9 @@ public enum SelfTrainStage {
     /** The folder of the labels of the mirrored copies. They belong to the first stage, and have a workflow of their own. */
     public static final String COPY = "mirrored";
 
+    /** What ends the id of the workflow that scans the videos for a sample. It writes only to the store. */
+    public static final String SCAN = "scan";
+
     private final String workflowType;
     private final String folder;
 
@@ -38,13 +41,18 @@ public enum SelfTrainStage {
 
     /** The names of all folders of stages, which also end the ids of their workflows. */
     public static List<String> folders() {
-        return Stream.concat(Stream.of(values()).map(SelfTrainStage::folder), Stream.of(COPY))
+        return Stream.concat(Stream.of(values()).map(SelfTrainStage::folder), Stream.of(COPY, SCAN))
                 .toList();
     }
 
     /** The id of the workflow that labels the mirrored copies, given that of the self-training. */
     public static String copyId(String parent) {
         return parent + "/" + COPY;
+    }
+
+    /** The id of the workflow that scans the videos for a sample, given that of the self-training. */
+    public static String scanId(String parent) {
+        return parent + "/" + SCAN;
     }
 
     /** The id of its workflow, given that of the self-training. */

@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PublicTypesTest {
     @ParameterizedTest
     @CsvSource({
+        "SelectRequest, inputs output clips seconds unlike settings name replace",
+        "SelectResult, state counts failures warnings clips report table",
         "LabelRequest, inputs output settings name replace",
         "LabelResult, state counts failures warnings annotations run",
         "LabelResult$Counts, videos skippedVideos frames masks tracks segments",
@@ -43,6 +45,7 @@ class PublicTypesTest {
 
     @ParameterizedTest
     @CsvSource({
+        "SelectClips, progress failures, pause resume",
         "LabelVideos, progress runningVideos failures, pause resume retryFailed",
         "AssembleDataset, progress, ''",
         "TrainModel, progress training, pause resume"

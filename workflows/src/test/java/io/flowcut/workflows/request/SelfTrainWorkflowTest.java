@@ -27,6 +27,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.SelfTrainActivities.Stages;
 import io.flowcut.workflows.request.SelfTrainActivities.StagesReached;
+import io.flowcut.workflows.testing.FakeScans;
 import io.flowcut.workflows.testing.FakeSteps;
 import io.flowcut.workflows.testing.Histories;
 import io.flowcut.workflows.testing.LabellingWorkers;
@@ -66,6 +67,7 @@ class SelfTrainWorkflowTest {
             TestWorkflowExtension.newBuilder().setDoNotStart(true).build();
 
     private final FakeStages stages = new FakeStages();
+    private final FakeScans scans = new FakeScans();
 
     static final class FakeStages implements SelfTrainActivities {
         private final List<String> calls = new CopyOnWriteArrayList<>();
@@ -214,7 +216,7 @@ class SelfTrainWorkflowTest {
         environment
                 .newWorker(TaskQueues.CPU, LabellingWorkers.patient().build())
                 .registerWorkflowImplementationTypes(SelfTrainImpl.class, FakeAssembly.class, FakeTraining.class);
-        SelfTrain workflow = LabellingWorkers.start(environment, new FakeSteps(), stages)
+        SelfTrain workflow = LabellingWorkers.start(environment, new FakeSteps(), stages, scans)
                 .client()
                 .newWorkflowStub(
                         SelfTrain.class,
@@ -295,6 +297,7 @@ class SelfTrainWorkflowTest {
         assertThat(stages.calls)
                 .filteredOn(call -> call.startsWith("sample"))
                 .containsExactly("sample 1 []", "sample 2 [night]");
+        assertThat(scans.calls).as("the videos are scanned once for all rounds").containsExactly("v0");
         assertThat(environment
                         .getWorkflowClient()
                         .streamHistory(ID)

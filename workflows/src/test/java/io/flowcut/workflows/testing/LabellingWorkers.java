@@ -12,6 +12,7 @@ import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.request.AssembleDatasetImpl;
 import io.flowcut.workflows.request.LabelVideosImpl;
+import io.flowcut.workflows.request.SelectClipsImpl;
 import io.flowcut.workflows.request.SelfTrainImpl;
 import io.flowcut.workflows.request.TrainModelImpl;
 import io.flowcut.workflows.tracking.TrackJobImpl;
@@ -76,7 +77,7 @@ public final class LabellingWorkers {
                 .setDefaultHeartbeatThrottleInterval(Duration.ofMillis(50))
                 .build();
         Worker cpu = environment.newWorker(TaskQueues.CPU, options);
-        cpu.registerWorkflowImplementationTypes(VideoWorkflowImpl.class, LabelVideosImpl.class);
+        cpu.registerWorkflowImplementationTypes(VideoWorkflowImpl.class, LabelVideosImpl.class, SelectClipsImpl.class);
         cpu.registerActivitiesImplementations(steps, requests);
         cpu.registerActivitiesImplementations(more);
         for (String queue : List.of(TaskQueues.GPU, TaskQueues.ON_DEMAND, FakeSteps.HOST)) {
@@ -136,6 +137,7 @@ public final class LabellingWorkers {
             Worker worker = environment.newWorker(TaskQueues.CPU, patient().build());
             worker.registerWorkflowImplementationTypes(
                     VideoWorkflowImpl.class,
+                    SelectClipsImpl.class,
                     AssembleDatasetImpl.class,
                     SelfTrainImpl.class,
                     TrainModelImpl.class,

@@ -35,6 +35,11 @@ public final class OutputNames {
     /** The parts of the videos that a self-training has labelled, where these are not all. */
     public static final String SAMPLE = "sample.json";
 
+    /** The clips that a selection has chosen, and the table of its scans. */
+    public static final String CLIPS = "clips.csv";
+
+    public static final String SCAN_TABLE = "scan.parquet";
+
     /** In the folder of a dataset: samples of its confirmed, doubtful and refuted pseudo-labels. */
     public static final String PSEUDO_LABELS = "pseudo-labels.png";
 
@@ -102,6 +107,9 @@ public final class OutputNames {
 
     /** The corrections that were taken from another output, as they were then. */
     public static final String ADOPTED = OWN + "/adopted";
+
+    /** The mask images that the list of a selection names, where its inputs have none that it could name. */
+    public static final String REGIONS = OWN + "/regions";
 
     private OutputNames() {}
 }

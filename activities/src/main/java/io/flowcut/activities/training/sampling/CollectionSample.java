@@ -18,7 +18,7 @@ import java.util.Objects;
 public record CollectionSample(List<Part> parts, List<Nearest> videos) {
 
     /** The distance from which two frames show different scenes. */
-    private static final double UNLIKE = 0.2;
+    public static final double UNLIKE = 0.2;
 
     /**
      * @param id under which it is labelled; that of its video if it is all of it

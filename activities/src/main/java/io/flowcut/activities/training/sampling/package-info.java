@@ -1,2 +1,2 @@
-/** Chooses the parts of a collection that self-training labels, and tells which videos are unlike them. */
+/** The parts of a collection that a self-training has labelled, and the videos that are unlike them. */
 package io.flowcut.activities.training.sampling;

@@ -24,6 +24,7 @@ import io.flowcut.worker.service.TemporalService;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.select.OpenedSelection;
 import io.temporal.common.Priority;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,7 +73,9 @@ public record JobLauncher(Supplier<TemporalService> services, RunTracking tracki
             Submission.State state = new WorkflowStarter(session, submission, order).submit(existing);
             int videos = submission.opened() instanceof OpenedLabels labels
                     ? labels.request().videos()
-                    : 0;
+                    : submission.opened() instanceof OpenedSelection selection
+                            ? selection.choice().orElseThrow().inputs()
+                            : 0;
             return new Submitted(submission.id(), videos, state, output.uri());
         }
     }

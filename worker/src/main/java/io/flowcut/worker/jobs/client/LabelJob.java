@@ -38,7 +38,6 @@ public record LabelJob(
         boolean tracked,
         Optional<PipelineConfig> given)
         implements Job<LabelJob.Labelled> {
-    private static final int MOST_NAMED = 500;
 
     public LabelJob {
         inputs = List.copyOf(inputs);
@@ -107,11 +106,7 @@ public record LabelJob(
                 found.aliases(),
                 found.guarded());
         boolean overwritten = session.service().durable() && wasOverwritten(session, id);
-        // A shell may have expanded a pattern into more paths than a history takes; the list in the store then stands
-        // for them.
-        List<String> places = inputs.size() > MOST_NAMED
-                ? List.of(request.manifest().uri())
-                : inputs.stream().map(Places::absolute).toList();
+        List<String> places = Submission.places(inputs, request.manifest());
         WorkflowOptions shown = Submission.shown(
                 id,
                 "Label " + Markdown.count(request.videos(), "video") + " as",

@@ -10,6 +10,7 @@ import io.flowcut.worker.jobs.temporal.JobHistory;
 import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.output.SummaryReader;
 import io.flowcut.worker.service.TemporalService;
+import io.flowcut.workflows.api.SelectResult;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.assembly.AssemblyResult;
@@ -50,6 +51,10 @@ public record ResultReader(
 
     private <T> T as(Class<T> type) {
         return new Executions(service.client()).result(id, type);
+    }
+
+    public SelectResult selected() {
+        return as(SelectResult.class);
     }
 
     /** The public result has all its fields. */

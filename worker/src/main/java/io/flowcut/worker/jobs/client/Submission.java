@@ -1,8 +1,11 @@
 package io.flowcut.worker.jobs.client;
 
+import io.flowcut.worker.jobs.inputs.Places;
 import io.flowcut.worker.output.JobKind;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.Markdown;
 import io.temporal.client.WorkflowOptions;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -22,6 +25,8 @@ public record Submission<T>(
         WorkflowOptions options,
         boolean overwritten,
         Function<ResultReader, T> result) {
+    private static final int MOST_NAMED = 500;
+
     /** What becomes of a job that the service has under the same id. */
     public enum Existing {
         KEEP,
@@ -38,9 +43,9 @@ public record Submission<T>(
         DONE
     }
 
-    /** Two of the workflows take what is opened beside the request, and so do not open that again. */
+    /** Three of the workflows take what is opened beside the request, and so do not open that again. */
     Object[] arguments() {
-        return kind == JobKind.LABELLING || kind == JobKind.TRAINING
+        return kind == JobKind.SELECTING || kind == JobKind.LABELLING || kind == JobKind.TRAINING
                 ? new Object[] {request, opened}
                 : new Object[] {request};
     }
@@ -58,6 +63,13 @@ public record Submission<T>(
                 .setStaticDetails(details)
                 .setMemo(memo)
                 .build();
+    }
+
+    /** The inputs as a request names them. A shell may have expanded a pattern into more paths than a history takes; their list in the store then stands for them. */
+    static List<String> places(List<String> inputs, ArtifactRef manifest) {
+        return inputs.size() > MOST_NAMED
+                ? List.of(manifest.uri())
+                : inputs.stream().map(Places::absolute).toList();
     }
 
     /** The details that name the output folder. */

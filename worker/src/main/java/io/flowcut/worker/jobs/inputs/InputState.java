@@ -13,6 +13,7 @@ import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.select.OpenedSelection;
 import io.flowcut.workflows.training.TrainingRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ public final class InputState {
         this.storage = storage;
     }
 
-    /** The digests for the request of a labelling, an assembly or a training, by the names of their memos. */
+    /** The digests for the request of a selection, a labelling, an assembly or a training, by the names of their memos. */
     public static Map<String, String> of(Object opened, Storage storage) {
         Object request = opened instanceof OpenedLabels labels ? labels.request() : opened;
         InputState state = new InputState(storage);
@@ -105,6 +106,8 @@ public final class InputState {
     private String ofInputs(Object request) {
         if (request instanceof DatasetRequest labelling) {
             Preparation.forEachVideo(storage, labelling, video -> add(Location.of(video.uri())));
+        } else if (request instanceof OpenedSelection selection) {
+            Preparation.forEachVideo(storage, selection.manifest(), video -> add(Location.of(video.uri())));
         } else if (request instanceof AssemblyRequest assembly) {
             assembly.labels().forEach(this::addLabels);
         } else if (request instanceof TrainingRequest training) {

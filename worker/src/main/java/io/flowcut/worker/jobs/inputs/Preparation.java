@@ -22,6 +22,7 @@ import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.input.LeftOutFiles;
 import io.flowcut.activities.video.input.UnusedInputs;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetRequest;
@@ -115,21 +116,26 @@ public record Preparation(
         // Faulty rows come first, so that a job with too many of them fails at once.
         List<VideoSource> videos =
                 Stream.concat(unused.faulty().stream(), found.stream()).toList();
+        return new DatasetRequest(
+                name,
+                manifest(videos),
+                videos.size(),
+                config,
+                output,
+                attributes,
+                Optional.empty(),
+                promptsPath(config),
+                unused.duplicates(),
+                Optional.of(unused.leftOut())
+                        .filter(some -> !some.isEmpty())
+                        .map(some -> StoredJson.write(storage.artifacts(), some)));
+    }
+
+    /** Writes a list of videos to the store. */
+    public ArtifactRef manifest(List<VideoSource> videos) {
         try (ArtifactSink sink = storage.artifacts().create("application/jsonl")) {
             videos.forEach(video -> sink.write(Json.line(video)));
-            return new DatasetRequest(
-                    name,
-                    sink.commit(),
-                    videos.size(),
-                    config,
-                    output,
-                    attributes,
-                    Optional.empty(),
-                    promptsPath(config),
-                    unused.duplicates(),
-                    Optional.of(unused.leftOut())
-                            .filter(some -> !some.isEmpty())
-                            .map(some -> StoredJson.write(storage.artifacts(), some)));
+            return sink.commit();
         }
     }
 
@@ -183,15 +189,18 @@ public record Preparation(
 
     /** Reads the manifest of a request, a video at a time. */
     public static void forEachVideo(Storage storage, DatasetRequest request, Consumer<VideoSource> action) {
-        try (InputStream in = storage.artifacts().open(request.manifest());
+        forEachVideo(storage, request.manifest(), action);
+    }
+
+    public static void forEachVideo(Storage storage, ArtifactRef manifest, Consumer<VideoSource> action) {
+        try (InputStream in = storage.artifacts().open(manifest);
                 MappingIterator<VideoSource> videos =
                         Json.COMPACT.readerFor(VideoSource.class).readValues(in)) {
             while (videos.hasNextValue()) {
                 action.accept(videos.nextValue());
             }
         } catch (IOException e) {
-            String manifest = request.manifest().uri();
-            throw FlowCutException.storage(manifest, "the manifest cannot be read: " + e.getMessage(), e);
+            throw FlowCutException.storage(manifest.uri(), "the manifest cannot be read: " + e.getMessage(), e);
         }
     }
 }

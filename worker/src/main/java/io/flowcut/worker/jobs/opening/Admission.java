@@ -27,6 +27,7 @@ import io.flowcut.workflows.assembly.AssemblyRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
+import io.flowcut.workflows.select.OpenedSelection;
 import io.flowcut.workflows.tracking.TrackJob;
 import io.flowcut.workflows.tracking.TrackedJob;
 import io.temporal.client.WorkflowClient;
@@ -199,6 +200,8 @@ public final class Admission implements AutoCloseable {
         if (opened instanceof OpenedLabels labels) {
             KeptInputs.keep(storage.artifacts(), labels.output(), labels.request());
             output.clearJobs();
+        } else if (opened instanceof OpenedSelection selection) {
+            KeptInputs.keep(storage.artifacts(), selection.output(), selection.manifest());
         }
     }
 
@@ -211,6 +214,8 @@ public final class Admission implements AutoCloseable {
                     .truncatedTo(ChronoUnit.SECONDS)
                     .toEpochMilli();
             beginRun(request.name(), start, WorkflowIds.dataset(request.to(request.name(), labels.output())), inputs);
+        } else if (opened instanceof OpenedSelection selection) {
+            beginRun(selection.name(), selection.startedMillis(), WorkflowIds.selection(selection), inputs);
         } else if (opened instanceof AssemblyRequest assembly) {
             beginRun(assembly.name(), System.currentTimeMillis(), WorkflowIds.assembly(assembly), inputs);
         }

@@ -15,6 +15,7 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.api.AssembleDataset;
 import io.flowcut.workflows.api.LabelResult;
+import io.flowcut.workflows.api.SelectResult;
 import io.flowcut.workflows.api.SelfTrain;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainModel;
@@ -27,6 +28,7 @@ import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import io.flowcut.workflows.request.SelfTrainStage;
+import io.flowcut.workflows.select.SelectionOverview;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrainingActivities.LegHeartbeat;
@@ -151,6 +153,7 @@ public final class StatusReader {
                 return status("running", "", JobStatus.NO_WORKER);
             }
             return switch (JobKind.of(execution.getWorkflowType())) {
+                case SELECTING -> selecting();
                 case LABELLING -> labelling();
                 case TRAINING -> training();
                 case ASSEMBLING -> assembling();
@@ -194,7 +197,7 @@ public final class StatusReader {
                         .or(() -> describe(SelfTrainStage.LABEL.workflowId(id))
                                 .filter(labels -> !labels.getStartTime().isBefore(workflow.getStartTime())))
                         .ifPresent(this::countWithoutWorkers);
-            case ASSEMBLING -> {}
+            case SELECTING, ASSEMBLING -> {}
         }
     }
 
@@ -335,6 +338,21 @@ public final class StatusReader {
         return step.map(report -> 1 / report.seconds()).orElse(0.0);
     }
 
+    private JobStatus selecting() {
+        SelectionOverview overview =
+                query(() -> client.newUntypedWorkflowStub(id).query(SelectionOverview.QUERY, SelectionOverview.class));
+        Progress progress = overview.progress();
+        count("parts", progress.done(), progress.total(), progress.ratePerSecond());
+        videos = new Videos(
+                overview.videosDone(),
+                overview.videos(),
+                overview.failures().count(),
+                overview.failures().latest(),
+                List.of());
+        work = pending(execution).work().stream().findFirst().orElse(null);
+        return status(progress.state(), progress.stage(), "");
+    }
+
     private JobStatus assembling() {
         Progress progress = query(client.newWorkflowStub(AssembleDataset.class, id)::progress);
         count("steps", progress.done(), progress.total(), progress.done() / Math.max(seconds(), 1e-3));
@@ -344,10 +362,12 @@ public final class StatusReader {
     /** As far as the stage at work is. What that takes of GPUs is in the status of its own workflow. */
     private JobStatus selfTraining() {
         Progress whole = query(client.newWorkflowStub(SelfTrain.class, id)::progress);
-        Optional<WorkflowExecutionDescription> child = Stream.of(SelfTrainStage.values())
-                .filter(stage -> stage.label().equals(whole.stage()))
-                .flatMap(stage -> Stream.of(stage.workflowId(id), SelfTrainStage.copyId(id)))
-                .flatMap(workflow -> describe(workflow).stream())
+        Stream<String> children = whole.stage().equals(SelfTrainStage.SCAN)
+                ? Stream.of(SelfTrainStage.scanId(id))
+                : Stream.of(SelfTrainStage.values())
+                        .filter(stage -> stage.label().equals(whole.stage()))
+                        .flatMap(stage -> Stream.of(stage.workflowId(id), SelfTrainStage.copyId(id)));
+        Optional<WorkflowExecutionDescription> child = children.flatMap(workflow -> describe(workflow).stream())
                 .filter(workflow -> workflow.getCloseTime() == null)
                 .findFirst();
         if (child.isEmpty()) {
@@ -376,6 +396,12 @@ public final class StatusReader {
                 DatasetResult result = labels.result();
                 gpu = gpu(GpuUse.of(result.stats(), labels.opened().request().config()), 1, 1);
                 labelled(result.frames(), result.videos(), result.failedVideos(), result.failures());
+            } else if (JobKind.of(type) == JobKind.SELECTING) {
+                // The scan of a self-training has no result.
+                Optional.ofNullable(result(SelectResult.class)).ifPresent(result -> {
+                    int all = result.counts().videos() + result.counts().skippedVideos();
+                    videos = new Videos(all, all, result.counts().skippedVideos(), result.failures(), List.of());
+                });
             } else if (type.equals(JobKind.SELF_TRAINING.workflow)) {
                 SelfTrainResult stages = result(SelfTrainResult.class);
                 LabelResult result =

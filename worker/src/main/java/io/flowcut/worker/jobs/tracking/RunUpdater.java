@@ -85,7 +85,7 @@ public final class RunUpdater {
             }
             metrics.putAll(counts(status, videos));
             done = Markdown.share(videos.done(), videos.total(), "video") + ", " + videos.failed() + " skipped.";
-        } else if (kind == JobKind.SELF_TRAINING && status.total() > 0) {
+        } else if ((kind == JobKind.SELECTING || kind == JobKind.SELF_TRAINING) && status.total() > 0) {
             metrics.put("progress/" + status.stage() + "/" + status.unit(), status.done());
         }
         return run(job, kind).running(new JobRun.Progress(status.state(), done, metrics, askedMillis), job.run());

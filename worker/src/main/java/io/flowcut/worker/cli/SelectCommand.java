@@ -1,0 +1,103 @@
+package io.flowcut.worker.cli;
+
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.jobs.client.SelectionJob;
+import io.flowcut.worker.jobs.client.Submission;
+import io.flowcut.workflows.api.SelectRequest;
+import io.flowcut.workflows.api.SelectResult;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "select",
+        customSynopsis = "flowcut select INPUT... -o=DIR [OPTIONS]",
+        description = {
+            "Choose the clips of long recordings that are worth labelling.",
+            "",
+            "Scans all footage cheaply, and chooses clips that differ from each other: first moving objects, then scenes."
+                    + " Writes clips.csv with the best clip first, report.html and scan.parquet. label, submit, predict and"
+                    + " self-train take clips.csv as an input. The scans are stored, so a further run into the same folder"
+                    + " decodes only new footage."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  flowcut select recordings/ --clips 500 --seconds 3 --out chosen",
+            "  flowcut label chosen/clips.csv --out labels",
+            "  flowcut select recordings/ --clips 100 --unlike labels --out chosen",
+            "",
+            "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 130/143 stopped."
+        })
+final class SelectCommand extends BaseCommand {
+    @Parameters(arity = "1..*", paramLabel = "INPUT", description = VideoOptions.INPUTS)
+    private List<String> inputs;
+
+    @Option(
+            names = {"-o", "--out"},
+            required = true,
+            paramLabel = "DIR",
+            description = "Folder for the list, the report and the table, or s3://bucket/prefix.")
+    private String out;
+
+    @Option(
+            names = "--clips",
+            paramLabel = "N",
+            description = "How many clips to choose; default: " + SelectRequest.DEFAULT_CLIPS + ".")
+    private Optional<Integer> clips = Optional.empty();
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            description = "The length of a clip, unless its shot is shorter; default: "
+                    + (int) SelectRequest.DEFAULT_SECONDS + ".")
+    private Optional<Double> seconds = Optional.empty();
+
+    @Option(
+            names = "--unlike",
+            paramLabel = "OUTPUT",
+            description = "Choose what differs from the videos in this output folder of flowcut label.")
+    private Optional<String> unlike = Optional.empty();
+
+    @Option(names = "--name", paramLabel = "NAME", description = "Name of the MLflow run; default: that of the folder.")
+    private Optional<String> name = Optional.empty();
+
+    @Option(names = "--detach", description = Submitter.DETACH)
+    private boolean detach;
+
+    @Mixin
+    private FootageOptions footage;
+
+    @Mixin
+    private ReplaceOption replace;
+
+    @Mixin
+    private OrderOptions order;
+
+    @Mixin
+    private ConfigOptions config;
+
+    @Mixin
+    private OutputOptions output;
+
+    @Mixin
+    private TemporalOptions temporal;
+
+    @Override
+    public Integer call() {
+        SelectionJob job = new SelectionJob(
+                new SelectRequest(inputs, out, clips, seconds, unlike, Map.of(), name, replace.wanted));
+        FlowCutConfig loaded = config.load(environment(), footage.settings());
+        if (detach) {
+            new Submitter(this, temporal, order.order(this), output.json)
+                    .submit(job, loaded, out, Submission.Existing.RUN_AGAIN);
+            return ExitCode.DONE;
+        }
+        SelectResult result = run(job, loaded, out, temporal.services(environment()), order.order(this), output);
+        return new SelectionReporter(terminal(), output).report(result);
+    }
+}
