@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A clip that may be chosen. There is one for every few seconds of all footage, so it holds no more than it must.
  *
- * @param object the appearance of what moves in its most active sample
+ * @param object the appearance of what moves in it; null if it is empty
  */
 record Candidate(
         int recording,

@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClipChooser {
     /** The {@linkplain Signature#distance distance} from which a scene counts as another one. */
-    public static final double OTHER_SCENE = 0.3;
+    public static final double OTHER_SCENE = 0.25;
 
+    /** The same for an object. Two events that show one kind of object are about 0.3 apart, and those of two kinds 0.45. */
     private static final double OTHER_OBJECT = 0.2;
 
     /** What an empty clip is worth when clips are spread over time, in units of activity. */

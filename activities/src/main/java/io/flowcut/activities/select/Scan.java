@@ -25,12 +25,12 @@ public record Scan(List<Shot> shots) {
      * @param frame the frame that was looked at
      * @param seconds the time of that frame
      * @param activity how surely an object moves in it, from 0 to 1
-     * @param object the appearance of that object; empty where the activity is 0
+     * @param object the appearance of that object; present in every active sample
      * @param scene the appearance of the whole frame
      */
     public record Sample(int frame, double seconds, float activity, Optional<Signature> object, Signature scene) {
         /** The activity below which a sample counts as empty. */
-        static final float ACTIVE = 0.1f;
+        static final float ACTIVE = 0.2f;
 
         public boolean isActive() {
             return activity >= ACTIVE;

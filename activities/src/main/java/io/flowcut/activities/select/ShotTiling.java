@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Divides a shot into candidates that do not overlap. The most active times get theirs first, with the action in the middle, and further candidates fill
@@ -97,7 +98,19 @@ final class ShotTiling {
                 endFrame,
                 best.frame(),
                 (float) activity,
-                best.isActive() ? best.object().orElse(null) : null,
+                object(samples),
                 best.scene()));
+    }
+
+    /** The mean of an object's views tells its kind much better than any one of them. */
+    private static @Nullable Signature object(List<Sample> samples) {
+        List<Sample> active = samples.stream().filter(Sample::isActive).toList();
+        return active.isEmpty()
+                ? null
+                : Signature.mean(
+                        active.stream()
+                                .map(sample -> sample.object().orElseThrow())
+                                .toList(),
+                        active.stream().mapToDouble(Sample::activity).toArray());
     }
 }

@@ -4,6 +4,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 
 /**
@@ -22,13 +23,31 @@ public record Signature(long[] words) {
             .toArray();
 
     static Signature of(float[] descriptor) {
+        double[] sides = new double[BITS];
+        for (int i = 0; i < DIMENSION; i++) {
+            for (int bit = 0; bit < BITS; bit++) {
+                sides[bit] += NORMALS[i * BITS + bit] * descriptor[i];
+            }
+        }
+        return ofSigns(sides);
+    }
+
+    /** The weighted majority of each bit, which stands for the mean direction. */
+    static Signature mean(List<Signature> signatures, double[] weights) {
+        double[] votes = new double[BITS];
+        for (int i = 0; i < weights.length; i++) {
+            long[] own = signatures.get(i).words;
+            for (int bit = 0; bit < BITS; bit++) {
+                votes[bit] += weights[i] * (2 * (own[bit / Long.SIZE] >>> (bit % Long.SIZE) & 1) - 1);
+            }
+        }
+        return ofSigns(votes);
+    }
+
+    private static Signature ofSigns(double[] values) {
         long[] words = new long[WORDS];
         for (int bit = 0; bit < BITS; bit++) {
-            double side = 0;
-            for (int i = 0; i < DIMENSION; i++) {
-                side += NORMALS[bit * DIMENSION + i] * descriptor[i];
-            }
-            words[bit / Long.SIZE] |= side > 0 ? 1L << (bit % Long.SIZE) : 0;
+            words[bit / Long.SIZE] |= (values[bit] > 0 ? 1L : 0) << (bit % Long.SIZE);
         }
         return new Signature(words);
     }

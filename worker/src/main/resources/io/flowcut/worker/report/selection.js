@@ -119,11 +119,14 @@ function showSummary() {
     chosen: duration(data.chosenSeconds),
   };
   for (const [label, value] of Object.entries(cards)) {
-    find("#cards").appendChild(element("div", undefined, "card")).append(element("b", value), element("span", label));
+    find("#cards")
+      .appendChild(element("div", undefined, "card"))
+      .append(element("b", value), element("span", label));
   }
   find("#notes").hidden = data.notes.length === 0;
   for (const note of data.notes) find("#notes ul").append(element("li", note));
-  if (clips.length > data.mostImages) find("#clips .hint").textContent = `The first ${data.mostImages} clips have images.`;
+  if (clips.length > data.mostImages)
+    find("#clips .hint").textContent = `The first ${data.mostImages} clips have images.`;
 }
 
 showSummary();

@@ -1,0 +1,103 @@
+package io.flowcut.activities.select;
+
+import static io.flowcut.activities.select.ClipChoice.Reason.NEW_OBJECT;
+import static io.flowcut.activities.select.ClipChoice.Reason.NEW_SCENE;
+import static io.flowcut.activities.select.ClipChoice.Reason.SPREAD;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.Assertions.within;
+
+import io.flowcut.activities.select.ClipChoice.Clip;
+import io.flowcut.workflows.video.FrameRange;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class ClipChooserTest {
+    private final ClipChooser chooser = new ClipChooser(3);
+
+    @Test
+    void eachKindOfObjectComesBeforeOtherScenesAndTheseBeforeRepeats() {
+        chooser.add("gate", Scans.of(1, "....aaa.....aaa.....bbb.....aaa....."));
+        chooser.add("gate again", Scans.of(1, "............"));
+        chooser.add("yard", Scans.of(2, "............"));
+
+        ClipChoice choice = chooser.choose(4);
+
+        assertThat(choice.clips())
+                .extracting(Clip::recording, Clip::reason)
+                .containsExactly(tuple(0, NEW_OBJECT), tuple(0, NEW_OBJECT), tuple(2, NEW_SCENE), tuple(0, SPREAD));
+        assertThat(choice.clips().get(1).start()).isCloseTo(20, within(0.2));
+        assertThat(choice.clips().get(3).activity()).isEqualTo(0.75);
+        assertThat(choice.emptyShare()).isCloseTo(48.0 / 60, within(1e-9));
+        assertThat(choice.chosenSeconds()).isCloseTo(12, within(1e-9));
+    }
+
+    @Test
+    void clipsOfAnEmptyRecordingAreSpreadOverItsTime() {
+        chooser.add("night", Scans.of(1, ".".repeat(600)));
+
+        assertThat(chooser.choose(4).clips().stream().map(clip -> (int) clip.start() / 150))
+                .containsExactlyInAnyOrder(0, 1, 2, 3);
+    }
+
+    @Test
+    void noClipSpansACutOrOverlapsAnother() {
+        Random random = new Random(1);
+        List<Scan.Shot> shots = List.of(0, 1, 2, 3).stream()
+                .map(i -> Scans.shot(
+                        i * i * 7,
+                        (i + 1) * (i + 1) * 7,
+                        Scans.signature(i),
+                        second -> random.nextBoolean() ? Scans.signature(second) : null))
+                .toList();
+        chooser.add("film", new Scan(shots));
+
+        List<Clip> clips = chooser.choose(1000).clips().stream()
+                .sorted(Comparator.comparingDouble(Clip::start))
+                .toList();
+
+        assertThat(clips)
+                .hasSizeGreaterThan(30)
+                .allSatisfy(clip ->
+                        assertThat(shots).anyMatch(shot -> shot.start() <= clip.start() && clip.end() <= shot.end()));
+        for (int i = 1; i < clips.size(); i++) {
+            assertThat(clips.get(i).start())
+                    .isGreaterThanOrEqualTo(clips.get(i - 1).end());
+            assertThat(clips.get(i).frames().first())
+                    .isGreaterThanOrEqualTo(clips.get(i - 1).frames().end());
+        }
+    }
+
+    @Test
+    void aVideoThatIsShorterThanAClipIsTakenWhole() {
+        chooser.add("short", Scans.of(1, "a"));
+
+        assertThat(chooser.choose(5).clips()).extracting(Clip::frames).containsExactly(new FrameRange(0, 25));
+    }
+
+    @Test
+    void whatOtherFootageShowsIsNotNew() {
+        chooser.avoid("last week", 0, 6, Scans.of(1, "aaa...").samples());
+        chooser.add("this week", Scans.of(1, "...aaa......bbb..."));
+
+        List<Clip> clips = chooser.choose(2).clips();
+
+        assertThat(clips).extracting(Clip::reason).containsExactly(NEW_OBJECT, SPREAD);
+        assertThat(clips.get(0).start()).isCloseTo(12, within(0.2));
+    }
+
+    @Test
+    void aLabelledClipOfTheSameRecordingIsNeverOverlappedAndHidesNothingElse() {
+        Scan scan = Scans.of(1, "...aaa......bbb...");
+        chooser.avoid("gate", 3, 6, scan.between(3, 6));
+        chooser.add("gate", scan);
+
+        List<Clip> clips = chooser.choose(100).clips();
+
+        assertThat(clips).noneMatch(clip -> clip.start() < 6 && clip.end() > 3);
+        assertThat(clips.get(0).reason()).isEqualTo(NEW_OBJECT);
+        assertThat(clips.get(0).start()).isCloseTo(12, within(0.2));
+    }
+}
