@@ -140,7 +140,7 @@ final class FileFrames implements FrameSource {
         return () -> {
             try (frame;
                     FrameConverter own = new FrameConverter()) {
-                return frame.image(own, size, index.toneMapped(), file.toString());
+                return quickImage(frame, own, byte[]::new);
             }
         };
     }
@@ -155,9 +155,13 @@ final class FileFrames implements FrameSource {
     @Override
     public RgbImage readQuickly(int wanted, IntFunction<byte[]> arrays) {
         try (DecodedFrame frame = decode(wanted)) {
-            return frame.quickImage(converter, size, arrays)
-                    .orElseGet(() -> frame.image(converter, size, index.toneMapped(), file.toString()));
+            return quickImage(frame, converter, arrays);
         }
+    }
+
+    private RgbImage quickImage(DecodedFrame frame, FrameConverter by, IntFunction<byte[]> arrays) {
+        return frame.quickImage(by, size, arrays)
+                .orElseGet(() -> frame.image(by, size, index.toneMapped(), file.toString()));
     }
 
     private DecodedFrame decode(int wanted) {

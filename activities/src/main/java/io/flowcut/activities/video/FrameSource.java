@@ -13,7 +13,7 @@ public interface FrameSource extends AutoCloseable {
     RgbImage read(int index);
 
     /**
-     * Like {@link #read}, for a reader that has all cores to itself. It does only what has to be done in the order of the frames, and returns the rest of the work.
+     * Like {@link #readQuickly}, for a reader that has all cores to itself. It does only what has to be done in the order of the frames, and returns the rest of the work.
      * That must be called exactly once, by any thread, and may be called after this source is closed.
      */
     default Supplier<RgbImage> readDeferred(int index) {

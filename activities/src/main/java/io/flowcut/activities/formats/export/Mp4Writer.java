@@ -25,6 +25,11 @@ final class Mp4Writer implements AutoCloseable {
     /** A sharp image of moderate size. */
     private static final double BITS_PER_PIXEL = 0.2;
 
+    /** OpenH264 encodes the slices of a frame side by side, on at most four threads. */
+    private static final int MOST_SLICES = 4;
+
+    private static final int ROWS_OF_A_SLICE = 180;
+
     private final Path file;
     private final FFmpegFrameRecorder recorder;
     private final int width;
@@ -43,6 +48,9 @@ final class Mp4Writer implements AutoCloseable {
         // OpenCV converts by BT.601. Without this tag, players take a large video for BT.709.
         recorder.setVideoOption("colorspace", "smpte170m");
         recorder.setVideoOption("color_range", "tv");
+        String slices = String.valueOf(Math.max(1, Math.min(MOST_SLICES, height / ROWS_OF_A_SLICE)));
+        recorder.setVideoOption("slices", slices);
+        recorder.setVideoOption("threads", slices);
         recorder.setFrameRate(framesPerSecond);
         recorder.setAspectRatio(pixelAspect);
         recorder.setVideoBitrate((int) Math.min(50e6, BITS_PER_PIXEL * width * height * framesPerSecond));
