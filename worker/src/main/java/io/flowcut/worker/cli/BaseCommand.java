@@ -14,6 +14,7 @@ import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.jobs.client.Job;
 import io.flowcut.worker.jobs.client.JobLauncher;
 import io.flowcut.worker.service.StopSignal;
+import io.flowcut.worker.service.TemporalConnection;
 import io.flowcut.worker.service.TemporalService;
 import io.temporal.common.Priority;
 import java.nio.file.Path;
@@ -86,6 +87,11 @@ abstract class BaseCommand implements Callable<Integer> {
             Supplier<TemporalService> services,
             Optional<Priority> order,
             OutputOptions output) {
+        refuseIf(
+                !isGiven("--temporal") && !TemporalConnection.named(environment()),
+                "without a Temporal service, where no other job runs",
+                "--priority",
+                "--fairness-key");
         StopSignal stop = Signals.install(terminal(), Signals.DRAINING);
         ProgressDisplay display = new ProgressDisplay(program(), output.quiet);
         Optional<T> result =
@@ -110,6 +116,14 @@ abstract class BaseCommand implements Callable<Integer> {
 
     /** Replaces a model of MLflow's registry by a copy of its version, in a configuration that is loaded already. */
     final FlowCutConfig withModel(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
+        refuseIf(
+                !given.pipeline().prompts().given(),
+                "without --prompts or --learn-from",
+                "--add-missing",
+                "--first-frame",
+                "--prompts-size",
+                "--prompts-step",
+                "--prompts-format");
         RegisteredModels registry = new RegisteredModels(environment());
         // This comes first, so that no code is run which the registry has sent.
         FlowCutConfig allowed = PythonPinning.allowNamed(given, store);
@@ -163,6 +177,17 @@ abstract class BaseCommand implements Callable<Integer> {
 
     final void note(String line) {
         terminal().note(line);
+    }
+
+    /**
+     * Refuses options in a format or a mode in which they have no effect.
+     *
+     * @param when names that mode, such as "without --serve"
+     */
+    final void refuseIf(boolean unused, String when, String... options) {
+        if (unused) {
+            UnusedOptions.refuse(spec.commandLine(), when, List.of(options));
+        }
     }
 
     /** Throws a usage error with this message unless the condition holds. */

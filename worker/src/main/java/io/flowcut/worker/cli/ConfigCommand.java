@@ -77,6 +77,7 @@ final class ConfigCommand extends BaseCommand {
 
     @Override
     void execute() {
+        refuseIf(markdown, "with --markdown, which prints the defaults", "--json", "--config", "--set", "--preset");
         List<ConfigKey> keys = shown(config.load(environment()));
         if (json) {
             terminal().json(ConfigSchema.sections(keys));

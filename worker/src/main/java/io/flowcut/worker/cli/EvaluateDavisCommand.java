@@ -7,6 +7,7 @@ import io.flowcut.activities.evaluation.davis.DavisResult;
 import io.flowcut.activities.evaluation.davis.DavisResult.Sequence;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -92,8 +93,14 @@ final class EvaluateDavisCommand extends BaseCommand {
     @Override
     void execute() {
         require(year == 2016 || year == 2017, "--year: " + year + " is not allowed; allowed: 2016, 2017");
-        require(year == 2017 || !semiSupervised, "--semi-supervised does not go with --year 2016");
-        require(year == 2016 || sheet.isEmpty(), "--sheet does not go with --year 2017");
+        refuseIf(year == 2016, "with --year 2016", "--semi-supervised", "--max-proposals");
+        refuseIf(year == 2017, "with --year 2017", "--sheet");
+        refuseIf(semiSupervised, "with --semi-supervised", "--max-proposals");
+        refuseIf(!output.writesFile() && sheet.isEmpty(), "without --json FILE or --sheet", "--replace");
+        refuseIf(
+                Files.isDirectory(truth) && !DatasetFinder.hasLists(truth),
+                "on ground truth without ImageSets",
+                "--split");
         boolean fitsPalette = maxProposals >= 1 && maxProposals <= 254;
         require(fitsPalette, "--max-proposals: " + maxProposals + " is not allowed; allowed: 1 to 254");
         try (Predictions predictions = new Predictions()) {

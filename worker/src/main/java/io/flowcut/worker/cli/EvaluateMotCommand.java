@@ -85,6 +85,7 @@ final class EvaluateMotCommand extends BaseCommand {
 
     @Override
     void execute() {
+        refuseIf(!output.writesFile(), "without --json FILE", "--replace");
         output.evaluate(this::evaluate);
     }
 

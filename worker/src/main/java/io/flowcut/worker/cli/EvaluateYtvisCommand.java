@@ -43,6 +43,7 @@ final class EvaluateYtvisCommand extends BaseCommand {
 
     @Override
     void execute() {
+        refuseIf(!output.writesFile(), "without --json FILE", "--replace");
         output.evaluate(this::evaluate);
     }
 

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.corrections.CvatHistory;
+import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.export.DatasetImages;
 import io.flowcut.activities.formats.export.Export;
@@ -24,6 +25,7 @@ import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.worker.output.ExportSource;
 import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.error.FlowCutException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +108,7 @@ final class ExportCommand extends BaseCommand {
             names = "--every",
             paramLabel = "N",
             description =
-                    "Only every Nth labelled frame. In cvat, a keyframe every N frames; CVAT fills in those between. Default: ${DEFAULT-VALUE}.")
+                    "Only every Nth labelled frame. In cvat, a keyframe every N frames; CVAT fills in those between. Not for table, ytvis, rle and examples. Default: ${DEFAULT-VALUE}.")
     private int every = 1;
 
     @Option(
@@ -157,14 +159,19 @@ final class ExportCommand extends BaseCommand {
     @Override
     void execute() throws InterruptedException {
         require(every >= 1, "--every: " + every + " is not a number of frames");
-        require(
-                !complete || format.consistsOfFrames(),
-                "--complete: " + format + " consists of tracks, and cannot leave frames out");
+        String withFormat = "with --format " + format;
+        refuseIf(!format.canSkipFrames(), withFormat, "--every");
+        refuseIf(!format.consistsOfFrames(), withFormat + ", which consists of whole tracks", "--complete");
+        refuseIf(!format.hasClasses(), withFormat + ", which has no classes", "--classes", "--no-classes");
+        refuseIf(
+                format != ExportFormat.table,
+                "without --format table",
+                "--arena",
+                "--scale",
+                "--frame-rate",
+                "--zone",
+                "--line");
         TableOptions table = TableOptions.of(scale, frameRate, zones, lines);
-        require(
-                format == ExportFormat.table || table.equals(TableOptions.NONE),
-                "--scale, --frame-rate, --zone and --line are for --format table");
-        require(format == ExportFormat.table || arena.isEmpty(), "--arena is for --format table");
         Location source = place(given);
         Location target = place(out);
         // Exports without images between disks need no settings, and so do not fail on wrong ones.
@@ -203,7 +210,13 @@ final class ExportCommand extends BaseCommand {
         Location folder = ExportSource.folder(source);
         boolean oneSide = source.name().matches("(train|val)\\.json");
         Location assembled = oneSide ? source.parent() : source;
-        if (AssembledLabels.isIn(files, assembled)) {
+        boolean isAssembled = AssembledLabels.isIn(files, assembled);
+        if (oneSide || !isAssembled) {
+            split.name()
+                    .ifPresent(name -> refuseIf(
+                            lacksSplit(source, name), "on " + source + ", which has no split " + name, "--split"));
+        }
+        if (isAssembled) {
             // A user may have put the frames beside the dataset.
             if (format.isTrainingFolder(target) && !files.isFolder(assembled.resolve("JPEGImages"))) {
                 exportAssembled(
@@ -252,6 +265,13 @@ final class ExportCommand extends BaseCommand {
                         .isPresent()) {
             note(VideoOptions.NOT_EVERY_INSTANCE);
         }
+    }
+
+    /** Of a dataset that is not assembled. In S3, that is an output, which has no splits. */
+    private static boolean lacksSplit(Location source, String name) {
+        return source.path()
+                .map(path -> Files.exists(path) && !DatasetFinder.hasSplit(path, name))
+                .orElse(true);
     }
 
     /** Returns how many they are. */

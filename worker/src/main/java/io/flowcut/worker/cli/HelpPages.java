@@ -48,7 +48,7 @@ final class HelpPages {
             "--scene --sample --rounds",
             "Part of the video",
             "--start --end --fps --region --arena --ignore --channel --slice",
-            "With --learn-from or --prompts",
+            "With labels of your own",
             "--add-missing --first-frame --prompts-size --prompts-step --prompts-format",
             "Settings",
             "--config --set",
@@ -106,6 +106,7 @@ final class HelpPages {
 
     private static String options(Help help) {
         List<OptionSpec> rest = new ArrayList<>(help.commandSpec().options());
+        rest.removeIf(OptionSpec::hidden);
         if (rest.size() <= FEW_OPTIONS) {
             return help.optionList();
         }
@@ -113,6 +114,7 @@ final class HelpPages {
         OPTIONS.forEach((heading, names) -> {
             List<OptionSpec> options = Stream.of(names.split(" "))
                     .flatMap(name -> Stream.ofNullable(help.commandSpec().findOption(name)))
+                    .filter(rest::contains)
                     .toList();
             rest.removeAll(options);
             if (!options.isEmpty()) {

@@ -10,6 +10,7 @@ import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.service.EmbeddedService;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -105,6 +106,10 @@ class LabelCommand extends BaseCommand {
             return reporter(output).report(learned);
         }
         if (preview) {
+            // They are not refused, since a preview is the command of the whole job with one more option.
+            Stream.of("--append", "--temporal")
+                    .filter(this::isGiven)
+                    .forEach(option -> note(option + " applies to the whole job, and not to its preview"));
             // With a store and scratch of its own, since results that are reused would say nothing of the time.
             try (WorkFolder work = new WorkFolder()) {
                 FlowCutConfig fresh = loaded.with(loaded.storage().in(work.path()));

@@ -30,9 +30,17 @@ final class MetricsOutput {
     @Mixin
     private ReplaceOption replace;
 
+    boolean writesFile() {
+        return file().isPresent();
+    }
+
+    private Optional<Path> file() {
+        return target.filter(name -> !name.equals(STANDARD_OUTPUT)).map(Path::of);
+    }
+
     /** Runs an evaluation, unless its JSON file would replace anything but earlier metrics. */
     void evaluate(Runnable evaluation) {
-        writing(target.filter(name -> !name.equals(STANDARD_OUTPUT)).map(Path::of), evaluation);
+        writing(file(), evaluation);
     }
 
     /** Runs an evaluation that may write a file, unless that file is there and no evaluation wrote it. */

@@ -1,6 +1,7 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.AnyFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.models.hub.HubOptions;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
@@ -10,6 +11,7 @@ import io.flowcut.activities.models.store.install.HubModels;
 import io.flowcut.activities.models.store.install.ModelAdder;
 import io.flowcut.activities.models.store.install.ModelAdder.Added;
 import io.flowcut.worker.config.FlowCutConfig;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -99,6 +101,13 @@ final class ModelsAddCommand extends BaseCommand {
     void execute() {
         sha256.ifPresent(digest ->
                 require(digest.matches("[0-9A-Fa-f]{64}"), "--sha256: " + digest + " is not 64 hexadecimal digits"));
+        Optional<Path> local = Location.of(uri).path();
+        boolean atHub = local.filter(Files::notExists).isPresent() && HuggingFaceHub.isName(uri);
+        refuseIf(!atHub, "on a model that is not at the hub", "--revision");
+        refuseIf(
+                atHub || local.filter(Files::isDirectory).isPresent(),
+                "on a folder or a model of the hub, which describe themselves",
+                "--card");
         FlowCutConfig settings = config.load(environment());
         try (AnyFiles files = new AnyFiles(settings.storage().options(""));
                 DownloadDisplay display = new DownloadDisplay(terminal())) {

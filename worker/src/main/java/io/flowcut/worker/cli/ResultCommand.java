@@ -53,6 +53,7 @@ final class ResultCommand extends BaseCommand {
 
     @Override
     public Integer call() {
+        refuseIf(out.isEmpty(), "without --out", "--replace");
         FlowCutConfig loaded = config.load(environment());
         StopSignal stop = Signals.install(terminal(), "stopping; the job goes on");
         RunTracking tracking = new RunTracking(environment(), price);
@@ -60,9 +61,14 @@ final class ResultCommand extends BaseCommand {
         try (RemoteService service = temporal.connect(environment());
                 AnyFiles files = new AnyFiles(loaded.storage().options(""))) {
             ResultReader result = new ResultReader(service, loaded, files, tracking, job, display);
-            require(
-                    out.isEmpty() || result.kind() == JobKind.LABELLING,
-                    "--out: copies only the labels of a job that learns no model");
+            refuseIf(
+                    result.kind() != JobKind.LABELLING,
+                    "on this job; it copies only the labels of a job that learns no model",
+                    "--out");
+            refuseIf(
+                    result.kind() != JobKind.LABELLING && result.kind() != JobKind.SELF_TRAINING,
+                    "on a job that labels nothing",
+                    "--price");
             boolean done = JobWaiter.awaitWorkers(service, job, files, tracking, display, stop);
             return done ? report(result) : stop.exitCode().orElseThrow();
         }

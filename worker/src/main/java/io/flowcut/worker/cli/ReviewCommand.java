@@ -132,19 +132,17 @@ final class ReviewCommand extends BaseCommand {
 
     @Override
     void execute() throws InterruptedException {
-        for (String option : serve ? List.of("--worst") : List.of("--port", "--host", "--public-url")) {
-            require(!isGiven(option), option + (serve ? " has no meaning with --serve" : " needs --serve"));
-        }
+        refuseIf(serve, "with --serve", "--worst");
+        refuseIf(!serve, "without --serve", "--port", "--host", "--public-url", "--preset");
         boolean videos = serve && isGiven("--out");
         if (videos) {
             Optional<Path> summary =
                     Location.of(inputs.get(0)).resolve(OutputNames.SUMMARY).path();
-            require(summary.filter(Files::exists).isEmpty(), "--out has no meaning with --serve and an output folder");
+            refuseIf(summary.filter(Files::exists).isPresent(), "with --serve and an output folder", "--out");
         }
         require(videos || inputs.size() == 1, "one output folder is reviewed at a time; videos need --out and --serve");
-        require(
-                videos || (start.isEmpty() && end.isEmpty()),
-                "--start and --end are for videos, with --out and --serve; an output folder keeps the frames that were labelled");
+        refuseIf(!videos, "on an output folder, which keeps the frames that were labelled", "--start", "--end");
+        refuseIf(serve && !videos, "with --serve and an output folder", "--replace");
         if (serve) {
             serve(videos ? out : inputs.get(0));
         } else {

@@ -108,6 +108,7 @@ public final class RootCommand extends BaseCommand {
                 .setExecutionExceptionHandler(errors::failed)
                 .setParameterExceptionHandler(errors::misused);
         program.getCommandSpec().versionProvider(RootCommand::version);
+        UnusedOptions.hide(program);
         HelpPages.arrange(program);
         return program;
     }
@@ -119,6 +120,7 @@ public final class RootCommand extends BaseCommand {
             return helped;
         }
         Logging.install(ErrorHandling.has(parsed, "--debug"));
+        parsed.asCommandLineList().forEach(UnusedOptions::refuseNeverUsed);
         return new CommandLine.RunLast().execute(parsed);
     }
 

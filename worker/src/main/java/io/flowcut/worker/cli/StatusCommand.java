@@ -52,6 +52,8 @@ final class StatusCommand extends BaseCommand {
 
     @Override
     public Integer call() throws InterruptedException {
+        refuseIf(job == null, "without a JOB", "--watch");
+        refuseIf(watch, "with --watch", "--once");
         try (RemoteService service = temporal.connect(environment())) {
             Jobs jobs = new Jobs(service.client(), price);
             if (job != null) {

@@ -23,7 +23,7 @@ record Submitter(BaseCommand command, TemporalOptions temporal, Optional<Priorit
             JobLauncher launcher = new JobLauncher(
                     () -> temporal.connect(command.environment(), traces),
                     command.tracking(),
-                    new ProgressDisplay(command.program(), /* quiet= */ false));
+                    new ProgressDisplay(command.program(), quiet()));
             print(launcher.submit(job, config, out, order, existing));
         }
     }
@@ -42,7 +42,13 @@ record Submitter(BaseCommand command, TemporalOptions temporal, Optional<Priorit
             case RUNNING -> "is running already";
             case DONE -> "is done already (--again runs it again)";
         };
-        command.terminal().say("job " + what + "; output " + job.output());
+        if (!quiet()) {
+            command.terminal().say("job " + what + "; output " + job.output());
+        }
         command.println(job.id());
+    }
+
+    private boolean quiet() {
+        return command.isGiven("--quiet");
     }
 }

@@ -61,7 +61,7 @@ class CommandLineTest extends CommandTest {
                 .containsSubsequence(
                         "\nOutput:\n  -o, --out",
                         "\nMethod",
-                        "--detector=",
+                        "--prompts=",
                         "--preset=",
                         "\nClasses",
                         "\nOther options:");

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.formats.export.ExportFormat;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Polygons;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.video.decode.Codecs;
@@ -18,7 +20,9 @@ import io.flowcut.activities.video.decode.VideoDecoder;
 import io.flowcut.workflows.video.Box;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -162,6 +166,37 @@ class ImageExportTest extends CommandTest {
                 .hasSameElementsAs(coco.get("images").findValuesAsText("id"));
         assertThat(folder.resolve("davis/v").toFile().list()).hasSize(5);
         assertThat(Files.readAllLines(folder.resolve("mot/v.txt"))).hasSize(10);
+    }
+
+    @Test
+    @Tag("slow")
+    void anOptionIsRefusedOrChangesWhatAFormatWrites() throws IOException {
+        for (ExportFormat format : ExportFormat.values()) {
+            List<Integer> plain = written(format, "--replace");
+            for (String option : List.of("--every=7", "--no-classes", "--scale=2mm", "--split=val")) {
+                err.getBuffer().setLength(0);
+                List<Integer> changed = written(format, option);
+                assertThat(changed).as("%s %s", format, option).isNotEqualTo(plain);
+                if (changed.isEmpty()) {
+                    assertThat(err.toString().strip()).hasLineCount(1).contains("has no effect");
+                }
+            }
+        }
+    }
+
+    /** The hashes of the names and contents of the files; none if the export is refused. */
+    private List<Integer> written(ExportFormat format, String option) throws IOException {
+        Path place = Files.createTempDirectory(folder, "export");
+        List<Integer> hashes = new ArrayList<>();
+        if (run("export", path("set"), "--format=" + format, "--out=" + place.resolve("out"), option) == 0) {
+            for (Path file : FileTree.files(place)) {
+                if (!file.toString().contains(".flowcut")) {
+                    hashes.add(place.relativize(file).hashCode() + Arrays.hashCode(Files.readAllBytes(file)));
+                }
+            }
+        }
+        Collections.sort(hashes);
+        return hashes;
     }
 
     @Test

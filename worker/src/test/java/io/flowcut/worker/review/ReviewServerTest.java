@@ -446,6 +446,6 @@ class ReviewServerTest {
                 .contains("no run.json there");
         assertThat(Outputs.run(List.of("review", out.toString(), "--port", "80"))
                         .err())
-                .contains("--port needs --serve");
+                .contains("--port has no effect without --serve");
     }
 }

@@ -126,6 +126,19 @@ public final class DatasetFinder {
         return new PngDataset(davis(found, UNSUPERVISED, set.orElse("val")));
     }
 
+    /** Whether {@link #open(Path, Optional)} reads a part of this dataset that depends on the split. */
+    public static boolean hasSplit(Path path, String set) {
+        return Files.isDirectory(path)
+                && !isLabels(path)
+                && fileIn(path, "instances.json").isEmpty()
+                && (fileIn(path, set + ".json", set + "/instances.json").isPresent() || hasLists(path));
+    }
+
+    /** Whether a DAVIS tree lists the sequences of its splits. */
+    public static boolean hasLists(Path folder) {
+        return inDavis(folder, "ImageSets").isPresent();
+    }
+
     /** The label images of one video, under its name. */
     private static Clip clip(Path masks) {
         Location place = Location.of(masks);

@@ -97,6 +97,15 @@ public enum ExportFormat {
         return unit == Unit.FRAMES;
     }
 
+    /** Whether it can keep every Nth frame alone, or in CVAT as keyframes. Tables measure the path from each frame to the next. */
+    public boolean canSkipFrames() {
+        return (consistsOfFrames() && this != table) || this == cvat || this == tiff;
+    }
+
+    public boolean hasClasses() {
+        return this != tiff && this != ctc;
+    }
+
     @Override
     public String toString() {
         return name().replace('_', '-');
