@@ -52,7 +52,7 @@ final class PackedSegments implements SegmentSource {
                 .map(SegmentRow::frame)
                 .toList();
         List<String> files = indices.stream()
-                .map(frames.rows(video)::get)
+                .map(manifest.videos().get(video).allFrames(frames.rows(video))::get)
                 .map(FrameRow::file)
                 .toList();
         Segment segment =

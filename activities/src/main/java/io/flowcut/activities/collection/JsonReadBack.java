@@ -11,6 +11,7 @@ import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
@@ -52,6 +53,10 @@ final class JsonReadBack implements LabelReadBack {
                 .flatMap(part -> part.clip().fileNames().stream())
                 .map(name -> Location.stem(name.substring(id.length() + 1)))
                 .toList();
+        if (!parts.isEmpty() && parts.get(0).clip().wholeLength() > 0) {
+            VisEntries.Clip first = parts.get(0).clip();
+            names = FrameNames.around(names, first.firstFrame(), first.wholeLength(), number -> number);
+        }
         if (names.size() != video.frames()) {
             throw FlowCutException.badInput(file, "lacks frames of the video " + id + ", which run.json lists");
         }

@@ -52,7 +52,9 @@ final class PackedReadBack implements LabelReadBack {
             throw FlowCutException.badInput(file, "lacks the video " + video.videoId() + ", which run.json lists");
         }
         return new Labels(
-                frames.rows(index).stream().map(FrameRow::name).toList(),
+                manifest.videos().get(index).allFrames(frames.rows(index)).stream()
+                        .map(FrameRow::name)
+                        .toList(),
                 grouped(masks.rows(index), MaskRow::track)
                         .map(PackedReadBack::track)
                         .toList(),

@@ -33,8 +33,9 @@ final class VisEntries implements AutoCloseable {
      *
      * @param frames of a segment
      * @param firstFrame of a part
+     * @param wholeLength of the video, if its parts leave frames out; otherwise 0
      */
-    record Clip(long id, List<String> fileNames, @Nullable List<Integer> frames, int firstFrame) {
+    record Clip(long id, List<String> fileNames, @Nullable List<Integer> frames, int firstFrame, int wholeLength) {
         private boolean isOf(String video) {
             return fileNames.get(0).startsWith(video + "/");
         }

@@ -57,7 +57,8 @@ final class Batching {
             Integer number = numbers.get(video.videoId());
             if (number == null) {
                 fresh.add(video);
-                frames += video.info().frames();
+                frames +=
+                        video.info().labelled().end() - video.info().labelled().first();
                 if (fresh.size() >= sizes.videos() || frames >= sizes.frames()) {
                     sink.accept(next++, fresh);
                     fresh = new ArrayList<>();

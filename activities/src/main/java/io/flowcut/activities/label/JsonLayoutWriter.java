@@ -11,6 +11,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.method.Provenance;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.RecentMasks;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
@@ -48,7 +49,7 @@ final class JsonLayoutWriter {
     private final StepProgress progress;
     private final StepProgress written;
 
-    /** Of long videos alone; there may be millions of others. */
+    /** Of long videos and clips alone; there may be millions of others. */
     private final Map<String, List<FrameRange>> partsByVideo = new HashMap<>();
 
     private final Set<Warning> warnings = new LinkedHashSet<>();
@@ -110,12 +111,19 @@ final class JsonLayoutWriter {
         for (VideoResult video : videosWith(one -> List.of(one.info().index()))) {
             VideoInfo info = video.info();
             List<String> files = ComputedList.of(names.of(info), name -> file(video, name));
-            if (info.frames() <= VideoParts.LONGEST) {
+            FrameRange listed = VideoParts.listed(info, store);
+            if (info.frames() <= VideoParts.LONGEST && listed.size() == info.frames()) {
                 writer.video(info.width(), info.height(), files);
             } else {
-                partsByVideo.put(video.videoId(), divide(video));
+                partsByVideo.put(video.videoId(), divide(video, listed));
+                Integer wholeLength = listed.size() < info.frames() ? info.frames() : null;
                 for (FrameRange part : parts(video)) {
-                    writer.part(info.width(), info.height(), files.subList(part.first(), part.end()), part.first());
+                    writer.part(
+                            info.width(),
+                            info.height(),
+                            files.subList(part.first(), part.end()),
+                            part.first(),
+                            wholeLength);
                 }
             }
             written.finished(0);
@@ -127,7 +135,7 @@ final class JsonLayoutWriter {
         return partsByVideo.getOrDefault(video.videoId(), whole);
     }
 
-    private List<FrameRange> divide(VideoResult video) {
+    private List<FrameRange> divide(VideoResult video, FrameRange listed) {
         LongAdder bytes = new LongAdder();
         List<FrameRange> spans = new ArrayList<>();
         StepProgress read = progress.counting("tracks read", video.trackCount());
@@ -136,7 +144,10 @@ final class JsonLayoutWriter {
             track.masks().forEach(mask -> bytes.add(VideoParts.bytes(mask.mask())));
             read.finished(spans.size());
         });
-        List<FrameRange> parts = VideoParts.of(video.info().frames(), spans, bytes.sum() > wholeBytes);
+        // A track that a person drew may reach beyond a clip.
+        FrameRange all = spans.stream().reduce(listed, FrameRanges::around);
+        List<FrameRange> parts =
+                all.size() <= VideoParts.LONGEST ? List.of(all) : VideoParts.of(all, spans, bytes.sum() > wholeBytes);
         long cut = spans.stream()
                 .filter(span -> span.end()
                         > parts.get(VideoParts.partOf(span.first(), parts)).end())

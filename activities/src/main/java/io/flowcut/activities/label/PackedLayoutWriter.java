@@ -21,6 +21,7 @@ import io.flowcut.activities.output.packed.PackedManifest;
 import io.flowcut.activities.output.packed.SegmentRow;
 import io.flowcut.activities.output.packed.TableWriter;
 import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -141,7 +142,8 @@ record PackedLayoutWriter(
                     tracksByClass.merge(track.className(), 1L, Long::sum);
                     entries.finished(0);
                 });
-                writeFrames(video, frames);
+                FrameRange listed = VideoParts.listed(info, store);
+                writeFrames(video, listed, frames);
                 writeSegments(video, segments, entries);
                 videos.add(new PackedManifest.Video(
                         video.videoId(),
@@ -149,7 +151,9 @@ record PackedLayoutWriter(
                         info.height(),
                         info.frames(),
                         masks.rows() - masksBefore,
-                        segments.rows() - segmentsBefore));
+                        segments.rows() - segmentsBefore,
+                        listed.first(),
+                        info.frames() - listed.end()));
                 entries.finished(0);
             }
             return new Written(
@@ -170,10 +174,10 @@ record PackedLayoutWriter(
         }
     }
 
-    private void writeFrames(VideoResult video, TableWriter<FrameRow> table) {
+    private void writeFrames(VideoResult video, FrameRange listed, TableWriter<FrameRow> table) {
         List<String> all = names.of(video.info());
         LabelledFrames labelled = video.info().labelled();
-        for (int frame = 0; frame < all.size(); frame++) {
+        for (int frame = listed.first(); frame < listed.end(); frame++) {
             table.write(new FrameRow(video.videoId(), frame, all.get(frame), labelled.contains(frame)));
         }
     }

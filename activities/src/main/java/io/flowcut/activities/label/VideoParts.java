@@ -1,8 +1,13 @@
 package io.flowcut.activities.label;
 
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.input.ClipIds;
 import io.flowcut.workflows.video.Bisection;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -33,18 +38,35 @@ final class VideoParts {
 
     private VideoParts() {}
 
+    /**
+     * The frames that the label files list of a video. Those of a clip are its labelled range, since a recording may have thousands of times as many
+     * frames, and hundreds of clips. Only numbered frames can be left out.
+     */
+    static FrameRange listed(VideoInfo video, ArtifactStore store) {
+        VideoSource source = video.source();
+        boolean clip = video.frames() > LONGEST || ClipIds.isNamedAfterItsRange(source.videoId(), source.settings());
+        FrameRange labelled =
+                new FrameRange(video.labelled().first(), video.labelled().end());
+        return clip
+                        && 2 * labelled.size() <= video.frames()
+                        && VideoIndex.fileNames(video, store).isEmpty()
+                ? labelled
+                : new FrameRange(0, video.frames());
+    }
+
     /** The least memory that such a release needed for a mask. */
     static long bytes(Rle mask) {
         return BYTES_A_MASK + mask.compressed().length();
     }
 
     /**
-     * Parts of a video, in order.
+     * Parts of some frames of a video, in order.
      *
      * @param tracks the span of each
      * @param large whether the sum of {@link #bytes} over their masks exceeds {@link #EARLIER_HEAP}
      */
-    static List<FrameRange> of(int frames, List<FrameRange> tracks, boolean large) {
+    static List<FrameRange> of(FrameRange listed, List<FrameRange> tracks, boolean large) {
+        int frames = listed.end();
         BitSet crossed = new BitSet(frames);
         tracks.forEach(track -> crossed.set(track.first() + 1, track.end()));
         int[] firsts = tracks.stream().mapToInt(FrameRange::first).sorted().toArray();
@@ -53,7 +75,7 @@ final class VideoParts {
         ToLongFunction<FrameRange> values =
                 part -> (long) part.size() * (below(firsts, part.end()) - below(lasts, part.first()));
         List<FrameRange> parts = new ArrayList<>();
-        for (int first = 0; first < frames; ) {
+        for (int first = listed.first(); first < frames; ) {
             FrameRange part = new FrameRange(first, Math.min(frames, crossed.nextClearBit(first + SHORTEST)));
             if (large && values.applyAsLong(part) > MOST_VALUES) {
                 while (part.size() >= 2 * SHORTEST && values.applyAsLong(part) > MOST_VALUES_IF_CUT) {

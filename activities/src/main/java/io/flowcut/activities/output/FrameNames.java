@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** How the frames of a video are called in the outputs. */
@@ -49,6 +50,19 @@ public interface FrameNames {
                         SpelledPath.composed(name), video.source().uri()))
                 .toList();
         return repeated(names).isEmpty() ? names : numbered;
+    }
+
+    /**
+     * The names of all frames of a video whose label files list only some, as they do for a clip. Such frames are always numbered.
+     *
+     * @param other makes a name like the listed ones from the number of a frame, such as {@code 00042}
+     */
+    static List<String> around(List<String> listed, int first, int frames, UnaryOperator<String> other) {
+        return new ComputedList<>(
+                frames,
+                frame -> frame >= first && frame - first < listed.size()
+                        ? listed.get(frame - first)
+                        : other.apply(FrameSource.numbered(frame)));
     }
 
     /** A name that two frames have. It takes no memory where the names count up. */

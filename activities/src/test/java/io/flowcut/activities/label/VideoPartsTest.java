@@ -15,7 +15,7 @@ class VideoPartsTest {
         List<FrameRange> tracks =
                 List.of(new FrameRange(10, 1201), new FrameRange(1201, 1301), new FrameRange(2300, 2351));
 
-        assertThat(VideoParts.of(2500, tracks, true))
+        assertThat(VideoParts.of(new FrameRange(0, 2500), tracks, true))
                 .containsExactly(new FrameRange(0, 1201), new FrameRange(1201, 2201), new FrameRange(2201, 2500));
     }
 
@@ -30,7 +30,7 @@ class VideoPartsTest {
                 tracks.add(new FrameRange(first, Math.min(frames, first + 2 + random.nextInt(800))));
             }
 
-            List<FrameRange> parts = VideoParts.of(frames, tracks, true);
+            List<FrameRange> parts = VideoParts.of(new FrameRange(0, frames), tracks, true);
 
             int end = 0;
             for (FrameRange part : parts) {
@@ -51,14 +51,14 @@ class VideoPartsTest {
     void aTrackThatNeverEndsIsCutBeforeTheNullsOfOthersGrowWithTheSquareOfTheLength() {
         int day = 24 * 3600 * 25;
         List<FrameRange> tracks = new ArrayList<>(List.of(new FrameRange(0, day)));
-        assertThat(VideoParts.of(day, tracks, true)).containsExactly(new FrameRange(0, day));
+        assertThat(VideoParts.of(new FrameRange(0, day), tracks, true)).containsExactly(new FrameRange(0, day));
 
         IntStream.range(0, day / 100).forEach(i -> tracks.add(new FrameRange(100 * i, 100 * i + 50)));
 
-        assertThat(VideoParts.of(day, tracks, false))
+        assertThat(VideoParts.of(new FrameRange(0, day), tracks, false))
                 .as("where its masks fit into the heap of earlier releases")
                 .containsExactly(new FrameRange(0, day));
-        assertThat(VideoParts.of(day, tracks, true))
+        assertThat(VideoParts.of(new FrameRange(0, day), tracks, true))
                 .allSatisfy(part -> assertThat(part.size()).isBetween(VideoParts.SHORTEST, 32_000));
     }
 }

@@ -2,6 +2,8 @@ package io.flowcut.worker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
@@ -82,6 +84,13 @@ class ClipListTest extends CommandTest {
         assertThat(label("@cam.mp4,1,1.4 @cam.mp4,4,4.4 @gate.mp4,2,2.4 @gate.mp4,6,6.4", "--layout=" + layout))
                 .as("%s", err)
                 .isZero();
+        if (layout.equals("files")) {
+            assertThat(json("out/annotations.json").at("/videos/1").toString())
+                    .contains("\"length\":10,", "\"first_frame\":100,", "\"whole_length\":200");
+        } else {
+            assertThat(json("out/packed.json").at("/videos/1/framesBefore").asInt())
+                    .isEqualTo(100);
+        }
         succeed("export", path("out"), "--format=cvat", "--video=cam_4-4.4", "--out", path("clip.zip"));
         succeed("import", path("clip.zip"), "--into", path("out"), "--approve");
         succeed("export", path("out"), "--format=table", "--out", path("positions.csv"));
@@ -89,6 +98,15 @@ class ClipListTest extends CommandTest {
                 .filteredOn(row -> row.contains("true"))
                 .isNotEmpty()
                 .allMatch(row -> row.matches("cam_4-4\\.4,10\\d,4\\.\\d+,.*"));
+
+        // The next job reads the labels back, since the store has lost them.
+        MoreFiles.deleteRecursively(folder.resolve("out/.flowcut/artifacts"), RecursiveDeleteOption.ALLOW_INSECURE);
+        assertThat(label("@cam.mp4,7,7.4", "--append")).as("%s", err).isZero();
+        assertThat(ids()).hasSize(5);
+        succeed("export", path("out"), "--format=rle", "--video=gate_6-6.4", "--out", path("masks.jsonl"));
+        assertThat(Files.readAllLines(folder.resolve("masks.jsonl")))
+                .hasSize(10)
+                .allMatch(line -> line.matches(".*\"frame\":15\\d,.*"));
 
         succeed("dataset", "assemble", path("out"), "--out", path("dataset"));
         Set<String> training = recordings("dataset/train.json");

@@ -82,7 +82,7 @@ public final class PackedDataset implements LabelledDataset {
     }
 
     public List<FrameRow> frames(LabelledVideo video) {
-        return frames.rows(video.index());
+        return manifest.videos().get(video.index()).allFrames(frames.rows(video.index()));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.Bisection;
 import java.nio.file.Files;
@@ -58,9 +59,19 @@ final class VisDataset implements LabelledDataset {
             while (!names.add(name)) {
                 name += "-" + first.id();
             }
-            int frames = parts.stream().mapToInt(VisFile.Video::length).sum();
+            int frames = first.wholeLength() > 0 ? first.wholeLength() : length(parts);
             videos.add(new LabelledVideo(videos.size(), name, first.width(), first.height(), frames));
         }
+    }
+
+    private static int length(List<VisFile.Video> parts) {
+        return parts.stream().mapToInt(VisFile.Video::length).sum();
+    }
+
+    /** The number that the file gives the first frame of a video. */
+    private int start(LabelledVideo video) {
+        VisFile.Video first = entries.get(video.index()).get(0);
+        return first.wholeLength() > 0 ? 0 : first.firstFrame();
     }
 
     @Override
@@ -108,11 +119,16 @@ final class VisDataset implements LabelledDataset {
         if (names.get(0).isEmpty()) {
             return new ComputedList<>(video.frames(), i -> video.name() + "/" + FrameSource.numbered(i) + ".jpg");
         }
-        return new ComputedList<>(video.frames(), frame -> {
+        List<String> listed = new ComputedList<>(length(parts), frame -> {
             int number = parts.get(0).firstFrame() + frame;
             int part = Bisection.count(parts.size(), i -> parts.get(i).firstFrame() <= number) - 1;
             return names.get(part).get(number - parts.get(part).firstFrame());
         });
+        return FrameNames.around(
+                listed,
+                parts.get(0).firstFrame() - start(video),
+                video.frames(),
+                number -> video.name() + "/" + number + ".jpg");
     }
 
     @Override
@@ -130,7 +146,7 @@ final class VisDataset implements LabelledDataset {
 
     @Override
     public Iterable<LabelledTrack> eachTrack(LabelledVideo video) {
-        int start = entries.get(video.index()).get(0).firstFrame();
+        int start = start(video);
         MaskSpill spill = MaskSpill.temporary();
         return ComputedList.of(pieces(video), pieces -> joined(pieces, start, spill.builder()));
     }

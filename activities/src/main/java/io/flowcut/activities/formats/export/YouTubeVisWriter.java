@@ -77,6 +77,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
             @Nullable String sourceVideo,
             @Nullable List<Integer> frames,
             @Nullable Integer firstFrame,
+            @Nullable Integer wholeLength,
             int @Nullable [] labelledFrames,
             @Nullable Rle ignored) {}
 
@@ -190,16 +191,29 @@ public final class YouTubeVisWriter implements AutoCloseable {
                 ? null
                 : coverage.frames().frames().toArray();
         write(new Video(
-                ++videos, width, height, fileNames.size(), fileNames, null, null, null, labelled, coverage.ignored()));
+                ++videos,
+                width,
+                height,
+                fileNames.size(),
+                fileNames,
+                null,
+                null,
+                null,
+                null,
+                labelled,
+                coverage.ignored()));
     }
 
     /**
      * Appends a part of a long video as a video of its own; all parts stand one after the other.
      *
      * @param firstFrame frames of the video before it
+     * @param wholeLength the frames of the video, if its parts leave some out
      */
-    public void part(int width, int height, List<String> fileNames, int firstFrame) throws IOException {
-        write(new Video(++videos, width, height, fileNames.size(), fileNames, null, null, firstFrame, null, null));
+    public void part(int width, int height, List<String> fileNames, int firstFrame, @Nullable Integer wholeLength)
+            throws IOException {
+        write(new Video(
+                ++videos, width, height, fileNames.size(), fileNames, null, null, firstFrame, wholeLength, null, null));
     }
 
     /**
@@ -209,7 +223,8 @@ public final class YouTubeVisWriter implements AutoCloseable {
      */
     public void segment(int width, int height, List<String> fileNames, String sourceVideo, List<Integer> frames)
             throws IOException {
-        write(new Video(++videos, width, height, fileNames.size(), fileNames, sourceVideo, frames, null, null, null));
+        write(new Video(
+                ++videos, width, height, fileNames.size(), fileNames, sourceVideo, frames, null, null, null, null));
     }
 
     private void write(Video video) throws IOException {

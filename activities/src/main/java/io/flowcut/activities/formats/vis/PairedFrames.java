@@ -40,7 +40,8 @@ record PairedFrames(VisFile.Video predicted, List<Integer> frames) {
                         given.width(),
                         given.height(),
                         own.length(),
-                        own.firstFrame()),
+                        own.firstFrame(),
+                        own.wholeLength()),
                 frames);
     }
 

@@ -52,9 +52,18 @@ public final class VisFile {
      * @param name folder of its frames; its id where the frames have none
      * @param length in frames
      * @param firstFrame above 0 where this goes on with a long video that is in parts: the frames that the parts before it have
+     * @param wholeLength the frames of the video that this is a clip of; otherwise 0
      */
     public record Video(
-            int index, long offset, long id, String name, int width, int height, int length, int firstFrame) {}
+            int index,
+            long offset,
+            long id,
+            String name,
+            int width,
+            int height,
+            int length,
+            int firstFrame,
+            int wholeLength) {}
 
     /**
      * Where a segment was taken from.
@@ -274,7 +283,9 @@ public final class VisFile {
         String name = slash > 0 ? first.substring(0, slash) : String.valueOf(id);
         JsonPlace start = element.get("first_frame");
         int firstFrame = start.isMissing() ? 0 : (int) start.whole(0, Integer.MAX_VALUE - MAX_FRAMES);
-        return new Video(index, offset, id, name, width, height, frames, firstFrame);
+        JsonPlace whole = element.get("whole_length");
+        int wholeLength = whole.isMissing() ? 0 : (int) whole.whole(firstFrame + frames, Integer.MAX_VALUE);
+        return new Video(index, offset, id, name, width, height, frames, firstFrame, wholeLength);
     }
 
     private Entry entry(JsonPlace element, int index, long offset) {

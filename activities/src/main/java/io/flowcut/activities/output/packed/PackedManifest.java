@@ -1,11 +1,14 @@
 package io.flowcut.activities.output.packed;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,19 +81,45 @@ public record PackedManifest(
         }
     }
 
-    /** A video, with its number of rows in each table. */
+    /**
+     * A video, with its number of rows in each table.
+     *
+     * @param framesBefore with {@code framesAfter}, the frames around a clip, which have no rows
+     */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    public record Video(String id, int width, int height, int frames, long masks, long segmentMasks) {
+    public record Video(
+            String id,
+            int width,
+            int height,
+            int frames,
+            long masks,
+            long segmentMasks,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int framesBefore,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int framesAfter) {
         public Video {
-            if (width < 1 || height < 1 || frames < 1 || masks < 0 || segmentMasks < 0) {
+            if (width < 1
+                    || height < 1
+                    || Math.min(framesBefore, framesAfter) < 0
+                    || frames <= (long) framesBefore + framesAfter
+                    || masks < 0
+                    || segmentMasks < 0) {
                 throw new IllegalArgumentException("a size or a count of the video " + id + " is too small");
             }
+        }
+
+        /** A row for each of its frames, given those of the table. */
+        public List<FrameRow> allFrames(List<FrameRow> rows) {
+            return new ComputedList<>(
+                    frames,
+                    frame -> frame >= framesBefore && frame < frames - framesAfter
+                            ? rows.get(frame - framesBefore)
+                            : new FrameRow(id, frame, FrameSource.numbered(frame), /* labelled= */ false));
         }
 
         long rows(String table) {
             return switch (table) {
                 case OutputNames.MASK_TABLE -> masks;
-                case OutputNames.FRAME_TABLE -> frames;
+                case OutputNames.FRAME_TABLE -> frames - framesBefore - framesAfter;
                 case OutputNames.SEGMENT_TABLE -> segmentMasks;
                 default -> throw new IllegalArgumentException(table + " is no table");
             };
@@ -124,7 +153,7 @@ public record PackedManifest(
             while (frames > 0 && rest.hasNext()) {
                 Video video = rest.next();
                 members.add(video);
-                frames -= video.frames();
+                frames -= video.rows(OutputNames.FRAME_TABLE);
             }
             batches.add(new Batch(name, own, members));
         });
