@@ -62,10 +62,13 @@ public final class LabelledFootage {
         return fingerprint.isEmpty() ? Location.of(uri).uri() : FrameChecksums.start(fingerprint);
     }
 
-    /** The labelled ranges that need a scan of their own, since their files are not among the inputs. */
+    /** The labelled ranges that need a scan of their own, since no input has all frames of their files. */
     public List<VideoSource> besides(List<VideoSource> inputs, Storage storage) {
-        Set<Location> given =
-                inputs.stream().map(video -> Location.of(video.uri())).collect(Collectors.toSet());
+        Set<Location> given = inputs.stream()
+                .filter(video -> video.settings().start().isEmpty()
+                        && video.settings().end().isEmpty())
+                .map(video -> Location.of(video.uri()))
+                .collect(Collectors.toSet());
         return unseen.values().stream()
                 .filter(video -> !given.contains(Location.of(video.uri())))
                 .map(video -> source(video, storage))

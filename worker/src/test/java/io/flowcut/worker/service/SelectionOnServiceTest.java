@@ -38,7 +38,7 @@ class SelectionOnServiceTest {
     Path folder;
 
     @Test
-    void itOutlivesItsWorkerOwnsItsOutputAndAnApplicationReusesItsScans() throws Exception {
+    void itOutlivesItsWorkerOwnsItsOutputReusesItsScansAndCanBeCancelled() throws Exception {
         RealMlflow mlflow = RealMlflow.shared();
         String experiment = folder.getFileName().toString();
         try (S3Server s3 = new S3Server(folder.resolve("s3"));
@@ -52,9 +52,9 @@ class SelectionOnServiceTest {
                     .with("AWS_ACCESS_KEY_ID", S3Server.ACCESS_KEY)
                     .with("AWS_SECRET_ACCESS_KEY", S3Server.SECRET);
             Files.createDirectories(s3.file("recordings"));
-            RgbImage scene = Pictures.moving(32, 32, 0, 0, 0);
+            RgbImage scene = Pictures.moving(48, 48, 0, 0, 0);
             // Four parts, and few samples.
-            TestVideo.mpeg4("mp4", 32, 32)
+            TestVideo.mpeg4("mp4", 48, 48)
                     .perSecond(500)
                     .keyEvery(250)
                     .showing(frame -> scene)
