@@ -4,6 +4,7 @@ import io.flowcut.activities.base.step.ActivityBoundary;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.select.StoredScans;
 import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
@@ -65,10 +66,11 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests, StoredScans scans
             LabellingOpener labels = labelsInto(stages.folder(SelfTrainStage.LABEL), stages.name(), stages, progress);
             List<VideoSource> videos = labels.videosOf(all);
             // An earlier attempt may have written the parts of this round already.
-            List<CollectionSample.Part> earlier = round == 1
+            int lastKept = round == 1 && hasCorrectedSample(stages) ? 1 : round - 1;
+            List<CollectionSample.Part> earlier = lastKept == 0
                     ? List.of()
                     : CollectionSample.read(files(), root).parts().stream()
-                            .filter(part -> part.round() < round)
+                            .filter(part -> part.round() <= lastKept)
                             .toList();
             int count = stages.training().config().rounds().sample();
             CollectionSample sample =
@@ -76,6 +78,13 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests, StoredScans scans
             sample.write(files(), root);
             return cleared(labels.openFound(sample.sources(videos), all.config()));
         });
+    }
+
+    /** Whether a person has corrected the sample of an earlier job. Its parts then stay, since other ones would leave that work unused. */
+    private boolean hasCorrectedSample(Stages stages) {
+        return files().isFile(Location.of(stages.output()).resolve(OutputNames.SAMPLE))
+                && files().isFolder(
+                                Location.of(stages.folder(SelfTrainStage.LABEL)).resolve(OutputNames.CHECKED));
     }
 
     @Override

@@ -82,13 +82,16 @@ public final class SampleChooser {
     }
 
     /**
-     * @param earlier the parts of the rounds before, which stay
+     * @param earlier parts that stay as far as the videos still have them. Those of this round count towards its number
      * @param count the parts that this round adds
      * @param unlike the ids of videos that get a part before the others do
      */
     public CollectionSample choose(List<Part> earlier, int round, int count, List<String> unlike) {
-        earlier.forEach(this::take);
-        int wanted = parts.size() + count;
+        earlier.stream().filter(this::fits).forEach(this::take);
+        int wanted = (int) parts.keySet().stream()
+                        .filter(part -> part.round() < round)
+                        .count()
+                + count;
         unlike.stream()
                 .filter(summaries::containsKey)
                 .map(byId::get)
@@ -99,6 +102,13 @@ public final class SampleChooser {
                 summaries.entrySet().stream()
                         .flatMap(video -> nearest(video.getKey(), video.getValue()).stream())
                         .toList());
+    }
+
+    private boolean fits(Part part) {
+        Summary video = summaries.get(part.videoId());
+        return video != null
+                && video.labelled().first() <= part.frames().first()
+                && part.frames().end() <= video.labelled().end();
     }
 
     /** Adds parts of some videos until the sample has so many. */
@@ -141,7 +151,7 @@ public final class SampleChooser {
 
     private void take(Part part) {
         reader.forEach(
-                Optional.ofNullable(byId.get(part.videoId())).stream().toList(),
+                List.of(Objects.requireNonNull(byId.get(part.videoId()))),
                 read -> parts.put(part, read.footage(part.frames())));
     }
 

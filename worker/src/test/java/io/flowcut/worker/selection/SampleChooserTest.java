@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
@@ -89,6 +90,21 @@ class SampleChooserTest {
 
         assertThat(parts).extracting(VideoSource::videoId).containsExactlyInAnyOrder("cage.from-100", "cage.from-340");
         assertThat(parts).extracting(VideoSource::settings).contains(FootageConfig.DEFAULT.between(340, 580));
+    }
+
+    @Test
+    void theSampleOfAnEarlierReleaseKeepsThePartsThatTheVideosStillHave() throws Exception {
+        Files.writeString(folder.resolve("sample.json"), """
+                {"parts": [{"id": "cage.from-55", "videoId": "cage", "frames": {"first": 55, "end": 295}, "round": 1},
+                           {"id": "gone", "videoId": "gone", "frames": {"first": 0, "end": 4}, "round": 1}],
+                 "videos": [{"videoId": "cage", "distance": 0.21, "part": "cage.from-55", "exhausted": false}]}
+                """);
+        CollectionSample stored = CollectionSample.read(scans.storage().files(), Location.of(folder));
+
+        CollectionSample kept = chooser(List.of(video("cage", 700, DAY))).choose(stored.parts(), 1, 1, List.of());
+
+        assertThat(stored.videos()).allMatch(Nearest::unlike);
+        assertThat(kept.parts()).containsExactly(stored.parts().get(0));
     }
 
     @Test

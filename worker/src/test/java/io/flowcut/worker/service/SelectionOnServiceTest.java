@@ -105,8 +105,17 @@ class SelectionOnServiceTest {
             assertThatThrownBy(() ->
                             application(temporal, "wrong").selectClips(new SelectRequest(List.of("recordings"), OUT)))
                     .hasStackTraceContaining("a relative path");
-            eventually(() ->
-                    assertThat(states(mlflow, experiment)).containsExactlyInAnyOrder("FINISHED", "FINISHED", "FAILED"));
+
+            String list = Files.readString(s3.file("chosen/clips.csv"));
+            String cancelled = cluster.run("select", INPUT, "--out", OUT, "--region=0,0,48,32", "--detach")
+                    .lastLine();
+            cluster.await(cancelled, status -> status.total() == 4);
+            assertThat(cluster.run("cancel", cancelled).exitCode()).isZero();
+
+            cluster.await(cancelled, status -> status.state().equals("cancelled"));
+            assertThat(s3.file("chosen/clips.csv")).hasContent(list);
+            eventually(() -> assertThat(states(mlflow, experiment))
+                    .containsExactlyInAnyOrder("FINISHED", "FINISHED", "FAILED", "KILLED"));
         }
     }
 
