@@ -74,7 +74,7 @@ class SelectTest {
     void furtherRunsScanOnlyWhatIsNewNameADamagedFileAndKeepAListThatWasEdited() throws Exception {
         Path monday = recording("monday.mp4", 1);
         JsonNode first = succeed(select("--clips=2", "--seconds=2"));
-        assertThat(first.at("/counts/seconds").asDouble()).isBetween(5.8, 6.1);
+        assertThat(first.at("/counts/seconds").asDouble()).isBetween(5.9, 6.1);
         assertThat(out().resolve("clips.csv")).content().startsWith("path,start,end,reason\n");
         assertThat(rows()).hasSize(2).allMatch(row -> row.startsWith(monday + ","));
         assertThat(out().resolve("report.html")).content().contains("monday.mp4");
