@@ -8,12 +8,16 @@ import java.util.Arrays;
  * interpolation where they become larger. Working memory is kept; not thread-safe.
  */
 public final class Resampler {
+    private static final int COLOURS = 3;
+
     private final AxisTaps across;
     private final AxisTaps down;
     private final int sourceWidth;
     private final int channels;
     private final float[] sum;
-    private float[] rows = new float[0];
+
+    /** The rows of the source at the new width. Each is an array of its own, so that Java adds them with vector instructions. */
+    private float[][] rows = new float[0][];
 
     /** Makes whole images larger or smaller. */
     public Resampler(int sourceWidth, int sourceHeight, int width, int height, int channels) {
@@ -41,7 +45,7 @@ public final class Resampler {
         if (width == image.width() && height == image.height()) {
             return image;
         }
-        Resampler resampler = new Resampler(image.width(), image.height(), width, height, 3);
+        Resampler resampler = new Resampler(image.width(), image.height(), width, height, COLOURS);
         return new RgbImage(width, height, resampler.process(image.pixels()));
     }
 
@@ -69,27 +73,30 @@ public final class Resampler {
                 continue;
             }
             Arrays.fill(sum, 0.5f);
-            int from = down.first[y] * length;
-            for (int tap = down.offsets[y]; tap < down.offsets[y + 1]; tap++, from += length) {
-                float weight = down.weights[tap];
-                for (int i = 0; i < length; i++) {
-                    sum[i] += weight * rows[from + i];
-                }
+            for (int tap = down.offsets[y], from = down.first[y]; tap < down.offsets[y + 1]; tap++, from++) {
+                add(rows[from], down.weights[tap], sum);
             }
-            for (int x = 0, i = 0; x < across.length(); x++) {
-                boolean outside = across.outside(x);
-                for (int c = 0; c < channels; c++, i++) {
-                    target[row + i] = outside ? fill : (byte) (int) sum[i];
+            for (int i = 0; i < length; i++) {
+                target[row + i] = (byte) (int) sum[i];
+            }
+            for (int x = 0; x < across.length(); x++) {
+                if (across.outside(x)) {
+                    Arrays.fill(target, row + x * channels, row + (x + 1) * channels, fill);
                 }
             }
         }
     }
 
+    private static void add(float[] row, float weight, float[] sum) {
+        for (int i = 0; i < sum.length; i++) {
+            sum[i] += weight * row[i];
+        }
+    }
+
     /** Resamples every row that is needed. */
     private void narrow(byte[] source, int height) {
-        int length = sum.length;
-        if (rows.length < height * length) {
-            rows = new float[height * length];
+        if (rows.length < height) {
+            rows = new float[height][sum.length];
         }
         int firstRow = height;
         int lastRow = -1;
@@ -100,18 +107,44 @@ public final class Resampler {
             }
         }
         for (int y = firstRow; y <= lastRow; y++) {
-            int to = y * length;
-            for (int x = 0; x < across.length(); x++, to += channels) {
-                int from = (y * sourceWidth + across.first[x]) * channels;
-                for (int c = 0; c < channels; c++) {
-                    float value = 0;
-                    int at = from + c;
-                    for (int tap = across.offsets[x]; tap < across.offsets[x + 1]; tap++, at += channels) {
-                        value += across.weights[tap] * (source[at] & 0xff);
-                    }
-                    rows[to + c] = value;
-                }
+            if (channels == COLOURS) {
+                narrowColours(source, y * sourceWidth, rows[y]);
+            } else {
+                narrowChannels(source, y * sourceWidth, rows[y]);
             }
+        }
+    }
+
+    /** @param start the index of the row's first pixel */
+    private void narrowChannels(byte[] source, int start, float[] row) {
+        for (int x = 0; x < across.length(); x++) {
+            for (int c = 0; c < channels; c++) {
+                float value = 0;
+                int at = (start + across.first[x]) * channels + c;
+                for (int tap = across.offsets[x]; tap < across.offsets[x + 1]; tap++, at += channels) {
+                    value += across.weights[tap] * (source[at] & 0xff);
+                }
+                row[x * channels + c] = value;
+            }
+        }
+    }
+
+    /** Gives the same numbers as {@link #narrowChannels}. A pixel has so few taps that the loop over them costs more than their sums, so the colours share it. */
+    private void narrowColours(byte[] source, int start, float[] row) {
+        for (int x = 0; x < across.length(); x++) {
+            float red = 0;
+            float green = 0;
+            float blue = 0;
+            int at = (start + across.first[x]) * COLOURS;
+            for (int tap = across.offsets[x]; tap < across.offsets[x + 1]; tap++, at += COLOURS) {
+                float weight = across.weights[tap];
+                red += weight * (source[at] & 0xff);
+                green += weight * (source[at + 1] & 0xff);
+                blue += weight * (source[at + 2] & 0xff);
+            }
+            row[COLOURS * x] = red;
+            row[COLOURS * x + 1] = green;
+            row[COLOURS * x + 2] = blue;
         }
     }
 

@@ -361,7 +361,7 @@ public final class DatasetClips implements ClipSource {
         DatasetVideo video =
                 Objects.requireNonNull(dataset.videos().get(ofVideo.get(0).videoId()));
         ofVideo.forEach(example -> unreadable.tryReading(
-                video, () -> frames.read(video, example.frames().get(0))));
+                video, () -> frames.prepare(video, example.frames().get(0))));
         return ofVideo.size();
     }
 

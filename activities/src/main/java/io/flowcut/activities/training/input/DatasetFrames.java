@@ -81,16 +81,30 @@ public final class DatasetFrames implements AutoCloseable {
         return image;
     }
 
+    /** Decodes a frame for a later {@link #read}, unless the scratch folder has it already. Returns whether it had to. */
+    boolean prepare(DatasetVideo video, int frame) {
+        boolean missing = !scratch.has(
+                scratchKey(video, frame, Math.min(width, video.width()), Math.min(height, video.height())));
+        if (missing) {
+            read(video, frame);
+        }
+        return missing;
+    }
+
     /** A frame at its own size, which is not kept in memory. Every leg of a training asks for the same ones. */
     RgbImage whole(DatasetVideo video, int frame) {
         return DataWait.during(() -> fromScratch(video, frame, video.width(), video.height()));
     }
 
-    private RgbImage fromScratch(DatasetVideo video, int frame, int columns, int rows) {
-        String key = StepKey.of("reduced frame", VERSION)
+    private static String scratchKey(DatasetVideo video, int frame, int columns, int rows) {
+        return StepKey.of("reduced frame", VERSION)
                 .input(video.digest())
                 .input("frame " + frame + " at " + columns + "x" + rows)
                 .hex();
+    }
+
+    private RgbImage fromScratch(DatasetVideo video, int frame, int columns, int rows) {
+        String key = scratchKey(video, frame, columns, rows);
         Optional<byte[]> known = scratch.read(key);
         if (known.isPresent()) {
             return new RgbImage(columns, rows, known.get());
