@@ -18,6 +18,7 @@ import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
@@ -136,7 +137,9 @@ public record HtmlReport(
                 tracks.tracks().forEach(track -> track.masks().forEach(mask -> count(histogram, mask.score())));
 
                 VideoInfo info = video.info();
-                List<Integer> images = VideoSection.spread(info.labelled(), imagesOfVideo);
+                int[] keyFrames =
+                        VideoIndex.of(info, store) instanceof VideoIndex.File file ? file.keyFrames() : new int[0];
+                List<Integer> images = VideoSection.spread(info.labelled(), keyFrames, imagesOfVideo);
                 List<Track> listed = VideoSection.listed(tracks.tracks(), images);
                 unlisted |= listed.size() < tracks.tracks().size();
                 Overview overview =

@@ -2,6 +2,7 @@ package io.flowcut.worker.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.image.FrameSize;
@@ -27,9 +28,12 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,10 +84,23 @@ public final class VideoSection {
         return classes.containsKey(track.id());
     }
 
-    /** At most so many frames, spread evenly over a video. */
-    static List<Integer> spread(LabelledFrames labelled, int most) {
-        int count = Math.min(most, labelled.count());
-        return new ComputedList<>(count, i -> labelled.frame((int) ((long) i * labelled.count() / count)));
+    /**
+     * At most so many frames, one from each of as many equal parts of a video. That is a key frame where the part has one, since a decoder
+     * reaches any other frame only through all frames since the last key frame.
+     *
+     * @param keyFrames ascending; empty for a video that is no file
+     */
+    static List<Integer> spread(LabelledFrames labelled, int[] keyFrames, int most) {
+        int all = labelled.count();
+        int count = Math.min(most, all);
+        IntUnaryOperator start = part -> labelled.frame((int) ((long) part * all / count));
+        NavigableSet<Integer> keys = new TreeSet<>(Ints.asList(keyFrames));
+        return IntStream.range(0, count)
+                .mapToObj(part -> keys.subSet(start.applyAsInt(part), start.applyAsInt(part + 1)).stream()
+                        .filter(labelled::contains)
+                        .findFirst()
+                        .orElse(start.applyAsInt(part)))
+                .toList();
     }
 
     /** The tracks that a report with these frames lists. */
