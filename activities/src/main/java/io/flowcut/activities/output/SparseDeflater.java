@@ -37,6 +37,7 @@ final class SparseDeflater {
     static byte[] deflate(byte[] bytes) {
         ByteArrayOutputStream stream = new ByteArrayOutputStream();
         stream.writeBytes(HEADER);
+        Checksum checksum = new Checksum();
         int first = 0;
         while (first < bytes.length) {
             boolean gap = isGap(bytes, first);
@@ -46,16 +47,41 @@ final class SparseDeflater {
             }
             if (gap) {
                 writeGap((end - first) / BLOCK, stream);
+                checksum.addZeros(end - first);
             } else {
+                checksum.add(bytes, first, end);
                 stream.writeBytes(piece(bytes, first, end, LEVEL));
             }
             first = end;
         }
         stream.writeBytes(END);
-        Adler32 checksum = new Adler32();
-        checksum.update(bytes);
-        stream.writeBytes(Ints.toByteArray((int) checksum.getValue()));
+        stream.writeBytes(Ints.toByteArray(checksum.value()));
         return stream.toByteArray();
+    }
+
+    /** Adler-32: a sum of the bytes, and a sum of that sum after each byte. A gap changes only the second, and need not be read. */
+    private static final class Checksum {
+        private static final int MODULUS = 65521;
+
+        private long sum = 1;
+        private long sumOfSums;
+
+        void addZeros(int count) {
+            sumOfSums = (sumOfSums + count * sum) % MODULUS;
+        }
+
+        void add(byte[] bytes, int first, int end) {
+            Adler32 piece = new Adler32();
+            piece.update(bytes, first, end - first);
+            // The piece's own sum began at 1.
+            long before = sum + MODULUS - 1;
+            sumOfSums = (sumOfSums + (end - first) * before + (piece.getValue() >>> 16)) % MODULUS;
+            sum = (before + (piece.getValue() & 0xffff)) % MODULUS;
+        }
+
+        int value() {
+            return (int) (sumOfSums << 16 | sum);
+        }
     }
 
     private static boolean isGap(byte[] bytes, int first) {

@@ -3,7 +3,6 @@ package io.flowcut.activities.propose.fixed;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.video.FrameRange;
-import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
@@ -44,10 +43,10 @@ final class CameraStillness {
     /** Of three frames, two must agree. */
     private static boolean isStill(int first, int step, FrameSize frame, IntFunction<RgbImage> read) {
         FrameSize size = frame.withinPixels(PIXELS);
-        List<PlanarImage> frames = IntStream.of(0, 1, 2)
-                .mapToObj(i -> PlanarImage.of(read.apply(first + i * step), size, /* grey= */ false))
-                .toList();
-        return agree(frames.get(1), frames.get(0)) || agree(frames.get(1), frames.get(2));
+        IntFunction<PlanarImage> reduced = i -> PlanarImage.of(read.apply(first + i * step), size, /* grey= */ false);
+        PlanarImage before = reduced.apply(0);
+        PlanarImage middle = reduced.apply(1);
+        return agree(middle, before) || agree(middle, reduced.apply(2));
     }
 
     private static boolean agree(PlanarImage one, PlanarImage other) {

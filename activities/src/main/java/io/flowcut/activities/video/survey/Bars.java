@@ -125,10 +125,7 @@ public final class Bars {
         }
         int every = firstFrame + frames < SETTLED ? DETAIL_EVERY : LATER_DETAIL_EVERY;
         if (frames++ % every == 0) {
-            try (Mat levels = frame.mat()) {
-                addDetail(levels, /* rows= */ true, every / DETAIL_EVERY, rowDetail);
-                addDetail(levels, /* rows= */ false, every / DETAIL_EVERY, columnDetail);
-            }
+            addDetail(frame.levels(), every / DETAIL_EVERY);
         }
     }
 
@@ -155,30 +152,25 @@ public final class Bars {
                 .anyMatch(share -> share >= PLAIN);
     }
 
-    private static void addDetail(Mat levels, boolean rows, int weight, double[] detail) {
-        try (Mat derivative = new Mat();
-                Mat zero = new Mat(new double[] {0});
-                Mat sums = new Mat()) {
-            int across = rows ? 2 : 0;
-            int down = rows ? 0 : 2;
-            opencv_imgproc.Sobel(
-                    levels,
-                    derivative,
-                    opencv_core.CV_16S,
-                    across,
-                    down,
-                    /* ksize= */ 1,
-                    /* scale= */ 1,
-                    /* delta= */ 0,
-                    opencv_core.BORDER_REPLICATE);
-            opencv_core.absdiff(derivative, zero, derivative);
-            // The sum of a line is small enough for a float to hold it exactly.
-            opencv_core.reduce(derivative, sums, rows ? 1 : 0, opencv_core.REDUCE_SUM, opencv_core.CV_32F);
-            float[] lines = PlaneFilter.floats(sums);
-            for (int line = 0; line < lines.length; line++) {
-                detail[line] += (double) weight * lines[line];
+    /** Beyond the border, the image repeats its outermost pixels. OpenCV has no vector code for these sums, and takes several times as long. */
+    private void addDetail(byte[] levels, int weight) {
+        int[] columns = new int[width];
+        for (int y = 0; y < height; y++) {
+            int line = y * width;
+            int above = Math.max(0, y - 1) * width;
+            int below = Math.min(height - 1, y + 1) * width;
+            int row = 0;
+            int left = levels[line] & 0xff;
+            for (int x = 0; x < width; x++) {
+                int level = levels[line + x] & 0xff;
+                int right = levels[line + Math.min(width - 1, x + 1)] & 0xff;
+                row += Math.abs(left - 2 * level + right);
+                columns[x] += Math.abs((levels[above + x] & 0xff) - 2 * level + (levels[below + x] & 0xff));
+                left = level;
             }
+            rowDetail[y] += (double) weight * row;
         }
+        Arrays.setAll(columnDetail, x -> columnDetail[x] + (double) weight * columns[x]);
     }
 
     private void countRecent() {
