@@ -1,8 +1,9 @@
 package io.flowcut.activities.corrections;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.flowcut.activities.base.storage.ComputedList;
-import io.flowcut.activities.formats.export.CvatExport;
 import io.flowcut.activities.formats.labels.CvatShape;
 import io.flowcut.activities.formats.labels.CvatShape.Polygon;
 import io.flowcut.activities.formats.labels.CvatTask;
@@ -12,6 +13,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.track.VideoTracks;
+import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,13 +24,18 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The present tracks of a video, and the polygons that export writes of them, by which untouched masks are known again. */
 final class KnownTracks {
     /** So many keyframes of a track tell whether it is of a video. */
     private static final int ENOUGH = 16;
+
+    /** CVAT keeps two decimals of a corner. */
+    private static final double ROUNDING = 0.005;
 
     /**
      * A mask that was exported.
@@ -39,7 +46,23 @@ final class KnownTracks {
     record Known(int track, Rle mask) {}
 
     /** What a task had of a mask: all of it, or what was visible when it was exported. */
-    private record Exported(Known known, Rle shown) {}
+    private record Exported(Known known, Rle shown, Supplier<double[]> outline) {
+        /** The outline is traced only for a polygon within the mask's box, which spares nearly all other masks of the frame. */
+        boolean hasOutline(double[] corners) {
+            Box box = shown.box();
+            for (int i = 0; i + 1 < corners.length; i += 2) {
+                if (Math.rint(corners[i]) < box.left()
+                        || Math.rint(corners[i]) > box.right()
+                        || Math.rint(corners[i + 1]) < box.top()
+                        || Math.rint(corners[i + 1]) > box.bottom()) {
+                    return false;
+                }
+            }
+            double[] own = outline.get();
+            return own.length == corners.length
+                    && IntStream.range(0, own.length).allMatch(i -> Math.abs(own[i] - corners[i]) < ROUNDING);
+        }
+    }
 
     private final VideoTracks video;
     private final List<List<TrackMask>> removed;
@@ -48,9 +71,6 @@ final class KnownTracks {
 
     /** By number, what is seen of the tracks. */
     private final Map<Integer, List<TrackMask>> visible = new HashMap<>();
-
-    /** By frame and polygon; outlines are made for the frames that are asked for. */
-    private final Map<Integer, Map<String, Known>> polygons = new HashMap<>();
 
     /** @param video as it was found, without corrections */
     KnownTracks(VideoTracks video, Corrections stored) {
@@ -81,7 +101,8 @@ final class KnownTracks {
 
     private void add(int frame, Known known, Rle shown) {
         if (shown.area() > 0) {
-            masks.computeIfAbsent(frame, first -> new ArrayList<>()).add(new Exported(known, shown));
+            masks.computeIfAbsent(frame, first -> new ArrayList<>())
+                    .add(new Exported(known, shown, Suppliers.memoize(() -> Outline.of(shown))::get));
         }
     }
 
@@ -122,20 +143,14 @@ final class KnownTracks {
         return TrackMask.at(visible(track), frame).map(TrackMask::mask);
     }
 
-    /** The mask that a shape stands for when nobody touched it. */
+    /** The mask that a shape stands for when nobody touched it. Of equal ones, a present track comes before a removed one. */
     Optional<Known> find(int frame, CvatShape shape) {
         return shape.area() instanceof Polygon polygon
-                ? Optional.ofNullable(
-                        polygons.computeIfAbsent(frame, this::outlines).get(CvatExport.points(polygon.corners())))
+                ? Lists.reverse(masks.getOrDefault(frame, List.of())).stream()
+                        .filter(mask -> mask.hasOutline(polygon.corners()))
+                        .findFirst()
+                        .map(Exported::known)
                 : Optional.empty();
-    }
-
-    private Map<String, Known> outlines(int frame) {
-        Map<String, Known> outlines = new HashMap<>();
-        for (Exported mask : masks.getOrDefault(frame, List.of())) {
-            outlines.put(CvatExport.points(Outline.of(mask.shown())), mask.known());
-        }
-        return outlines;
     }
 
     /**
