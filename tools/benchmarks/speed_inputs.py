@@ -38,9 +38,10 @@ class Clip(NamedTuple):
 
 
 FIXED = Clip("counted/Videos/mouse-field.mp4", 960, 720, (150, 1500))
+SCENE = Clip("footage/mouse.mp4", 480, 360, (60, 240))
 MOVING = Clip("running_car.mp4", 960, 540, (8, 48))
 PEOPLE = Clip("footage/children.mp4", 960, 540, (4, 16))
-FULL_HD = Clip("footage/juggler.mp4", 1920, 1080, (24, 600), period=120)
+FULL_HD = Clip("footage/juggler.mp4", 1920, 1080, (24, 480), period=120)
 RECORDING = Clip("footage/cars-from-above.mp4", 960, 540, (375, 3750), period=375)
 ANNOTATED = Clip("davis17/Videos/pigs.mp4", 854, 480, (8, 40))
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from measure import Cost
 from speed_case import Case, Work
-from speed_inputs import ANNOTATED, FIXED, FULL_HD, MOVING, PEOPLE, RECORDING, SIZES, Clip
+from speed_inputs import ANNOTATED, FIXED, FULL_HD, MOVING, PEOPLE, RECORDING, SCENE, SIZES, Clip
 from speed_servers import Service, click, copy_of, name_track, open_review, video_id
 
 FFMPEG = "ffmpeg -v error -nostdin -i {video}"
@@ -65,7 +65,7 @@ def decoding(clip: Clip) -> str:
 BASELINES = {
     **{
         decoding(clip): Work("FFmpeg decodes", clip, f"{FFMPEG} -f null -")
-        for clip in (FIXED, MOVING, PEOPLE, FULL_HD, RECORDING, ANNOTATED)
+        for clip in (FIXED, MOVING, PEOPLE, FULL_HD, RECORDING, ANNOTATED, SCENE)
     },
     "fixed_tracker": Work("`fixed_tracker.py`", FIXED, f"{REFERENCE}/fixed_tracker.py {{out}} {{video}}"),
     "plain_detect": Work("`plain_detect.py`", FULL_HD, plain_detect),
@@ -98,7 +98,7 @@ def workflow(name: str, **request: object) -> Callable[[Case], Cost]:
 
 # 105 and 75 steps are a twentieth of the defaults of FlowCut and of plain_head.py.
 TRAIN = steps("{flowcut} train --data {assemble} --out {out} --set training.steps=STEPS", 4, 105)
-SELF_TRAIN = steps("{flowcut} self-train {video} --scene --end 4 --out {out} --set training.steps=STEPS", 4, 100)
+SELF_TRAIN = steps("{flowcut} self-train {video} --scene --out {out} --set training.steps=STEPS", 5, 100)
 PACKED = {"detector.model": "busy", "dataset.layout": "packed"}
 
 # The workflows come last, since their servers would run beside the other rows.
@@ -134,7 +134,7 @@ ROWS = {
     ),
     "train": row("`train`, 4 and 105 steps", ANNOTATED, TRAIN, "plain_head"),
     "predict": row("`predict`", ANNOTATED, "{flowcut} predict {video} --model {train} --out {out}", "plain_predict"),
-    "self-train": row("`self-train --scene --end 4`, 4 and 100 steps", FIXED, SELF_TRAIN),
+    "self-train": row("`self-train --scene`, 5 and 100 steps", SCENE, SELF_TRAIN),
     "api-python": row(
         "workflow `LabelVideos`, a model in Python, packed",
         FULL_HD,
