@@ -31,7 +31,10 @@ public final class ClipChooser {
     public static final double OTHER_SCENE = 0.25;
 
     /** The same for an object. Two events that show one kind of object are about 0.3 apart, and those of two kinds 0.45. */
-    private static final double OTHER_OBJECT = 0.2;
+    private static final double OTHER_OBJECT = 0.22;
+
+    /** A clip whose activity times its distance is below this shows too little, or too little that is new, to come before other scenes. */
+    private static final double LEAST_GAIN = 0.1;
 
     /** What an empty clip is worth when clips are spread over time, in units of activity. */
     private static final double EMPTY_WORTH = 0.05;
@@ -111,7 +114,8 @@ public final class ClipChooser {
         thin(scenes);
         chooseFor(Reason.NEW_OBJECT, count, offer -> {
             Candidate one = candidates.get(offer.index);
-            return one.activity() * novelty(offer, one.object(), objects, OTHER_OBJECT);
+            double gain = one.activity() * novelty(offer, one.object(), objects, OTHER_OBJECT);
+            return gain < LEAST_GAIN ? 0 : gain;
         });
         chooseFor(
                 Reason.NEW_SCENE,
