@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 public final class IdentityAnchors {
 
     /** To be raised whenever the same tracks give others. */
-    public static final int VERSION = 2;
+    public static final int VERSION = 3;
 
     /** The IoU from which a mask of the model shows a given object. Masks of small objects agree badly. */
     private static final double SAME = 0.2;
@@ -248,18 +248,22 @@ public final class IdentityAnchors {
 
     private void write(int frame, TrackSheet sheet, Set<Integer> continued) {
         Set<Integer> present = new HashSet<>();
-        List<Rle> exact = new ArrayList<>();
-        for (Seen<Track> seen : givenMasks.at(frame)) {
+        List<Seen<Track>> exact = givenMasks.at(frame);
+        for (Seen<Track> seen : exact) {
             int id = aliases.getOrDefault(seen.track().id(), seen.track()).id();
             sheet.add(present.add(id) ? id : seen.track().id(), seen.track().named(), seen.mask());
-            exact.add(seen.pixels());
         }
         // Of two tracks that claim one object, that with the nearer anchor keeps it.
         List<Seen<Track>> others = new ArrayList<>(foundMasks.at(frame));
         others.removeIf(seen -> anchors.get(seen.index()).containsKey(frame));
         others.sort(Comparator.comparingInt(seen -> framesToAnchor(seen.index(), frame)));
         for (Seen<Track> seen : others) {
-            Rle rest = seen.pixels().without(exact);
+            // An object of another class may overlap a given one.
+            Rle rest = seen.pixels()
+                    .without(exact.stream()
+                            .filter(one -> seen.track().mayBeOfClass(one.track().className()))
+                            .map(Seen::pixels)
+                            .toList());
             if (2 * rest.area() > seen.pixels().area()) {
                 Map.Entry<Integer, Track> claimed = owners.get(seen.index()).floorEntry(frame);
                 Optional<Track> owner =

@@ -242,8 +242,9 @@ public record MaskInterpolation(
         }
     }
 
+    /** Detections and prompts of different classes may overlap, as a helmet does its person. */
     private boolean hides(Claim front, Claim behind) {
-        return !rules.detections()
+        return !(rules.detections() || rules.prompts())
                 || behind.missed()
                 || (!rules.hasOwnMasks()
                         && front.owner()

@@ -55,6 +55,15 @@ class IdentityAnchorsTest {
     }
 
     @Test
+    void aGivenMaskIsNotCutOutOfAnObjectOfAnotherClass() {
+        Track helmet = new Track(2, 1, List.of(new TrackMask(1, square(10, 3), 1)), new TrackClass("helmet", null));
+        Track person = new Track(1, 0.8, found(1, 0, 3, t -> 10).masks(), new TrackClass("person", 0.8));
+        assertThat(anchored(List.of(helmet), List.of(person), true))
+                .extracting(Track::masks)
+                .containsExactlyInAnyOrder(helmet.masks(), person.masks());
+    }
+
+    @Test
     void theModelsTrackGoesOnUnderTheGivenNumberAndClassAndTheGivenMaskStaysExact() {
         List<Track> tracks = anchored(
                 List.of(given(2, "fish", 3, 13)),

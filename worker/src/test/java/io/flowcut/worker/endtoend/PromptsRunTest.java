@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import javax.imageio.ImageIO;
@@ -157,6 +158,39 @@ class PromptsRunTest {
                 .extracting(score -> score.asDouble() == 1)
                 .containsOnlyOnce(true)
                 .startsWith(false, false, true);
+    }
+
+    @Test
+    void aMaskInsideOneOfAnotherClassLeavesThatWholeInEveryFrame() throws IOException {
+        Rle disc = masks("clip/masks", 0).get(1);
+        Rle part = disc.and(Rle.ofBox(new Box(0, 0, 160, 30), 160, 120));
+        Map<String, Object> coco = Map.of(
+                "images", List.of(Map.of("id", 1, "file_name", "00000.png", "width", 160, "height", 120)),
+                "categories", List.of(Map.of("id", 1, "name", "person"), Map.of("id", 2, "name", "helmet")),
+                "annotations",
+                        List.of(
+                                Map.of("id", 1, "image_id", 1, "category_id", 1, "segmentation", disc),
+                                Map.of("id", 2, "image_id", 1, "category_id", 2, "segmentation", part)));
+        Path prompts = Files.write(folder.resolve("labels.json"), Json.bytes(coco));
+
+        Outputs.Run run = label(clip, "--prompts", prompts.toString(), "--end", "3f");
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        List<JsonNode> tracks = output("annotations.json").findValues("segmentations");
+        assertThat(tracks).hasSize(2);
+        for (int frame = 0; frame < 3; frame++) {
+            List<Rle> both = new ArrayList<>();
+            for (JsonNode track : tracks) {
+                both.add(Json.COMPACT.treeToValue(track.get(frame), Rle.class));
+            }
+            both.sort(Comparator.comparingLong(Rle::area));
+            assertThat(both.get(0).liesMostlyIn(both.get(1)))
+                    .as("frame %d", frame)
+                    .isTrue();
+            assertThat(frame > 0 || both.equals(List.of(part, disc)))
+                    .as("the given masks are exact")
+                    .isTrue();
+        }
     }
 
     @Test

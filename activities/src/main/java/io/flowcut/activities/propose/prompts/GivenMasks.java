@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.prompts;
 
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.objects.MaskSpill;
@@ -10,10 +11,13 @@ import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.activities.output.Coverage;
+import io.flowcut.workflows.config.ClassNames;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -51,7 +55,7 @@ final class GivenMasks {
     }
 
     private void write(int frame, List<MasksByFrame.Seen<Track>> others, TrackSheet sheet) {
-        List<Rle> exact = new ArrayList<>();
+        Map<Rle, String> exact = new HashMap<>();
         for (VideoPrompts.Given given : prompts.at(frame)) {
             Rle mask = leftOut.map(given.pixels()::without).orElse(given.pixels());
             if (given.isMask() && mask.area() > 0) {
@@ -67,12 +71,15 @@ final class GivenMasks {
                 TrackClass named = given.category() == null ? null : new TrackClass(given.category(), null);
                 sheet.add(id, named, new TrackMask(frame, mask, 1));
                 checked.add(id);
-                exact.add(mask);
+                exact.put(mask, named == null ? ClassNames.NONE : named.name());
             }
         }
 
         for (MasksByFrame.Seen<Track> seen : others) {
-            Rle rest = seen.pixels().without(exact);
+            // An object of another class may overlap a given one.
+            Rle rest = seen.pixels()
+                    .without(List.copyOf(
+                            Maps.filterValues(exact, seen.track()::mayBeOfClass).keySet()));
             TrackMask mask = new TrackMask(frame, rest, Math.min(seen.mask().score(), BEST_SCORE));
             TrackClass named = seen.track().named();
             // The class of a prompt is no guess of a model, so it has no score.

@@ -41,7 +41,7 @@ public record PromptProposer(PipelineConfig config, ModelRuntime runtime, KeyFra
         implements Proposer {
 
     /** To be raised whenever the same prompts and frames give other objects. */
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
 
     /** Refuses prompts that do not fit their video. */
     public static void check(VideoInfo video, ArtifactStore store, StepProgress progress) {
