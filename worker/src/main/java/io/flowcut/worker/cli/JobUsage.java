@@ -18,8 +18,9 @@ record JobUsage(double requests, double activities, double events) {
     /** Each 30 s, TrackJob takes a timer, an activity and a query. A command that follows the job sends a query each 15 s. */
     private static final double TRACKING_ACTIONS_A_SECOND = 3.0 / 30 + 1.0 / 15;
 
-    private static final JobUsage PACKED_JOB = new JobUsage(160, 4, 10);
-    private static final JobUsage JOB_OF_FILES = new JobUsage(142, 4, 10);
+    private static final JobUsage PACKED_JOB = new JobUsage(95, 4, 10);
+    private static final JobUsage JOB_OF_FILES = new JobUsage(77, 4, 10);
+    private static final JobUsage WITH_A_DETECTOR = new JobUsage(65, 0, 0);
 
     /** With its probe, plan, search for shots, matching and export. */
     private static final JobUsage VIDEO = new JobUsage(28, 5, 10);
@@ -46,7 +47,8 @@ record JobUsage(double requests, double activities, double events) {
 
     /** The usage of a job without its videos. */
     static JobUsage ofJob(PipelineConfig config) {
-        return config.dataset().packed() ? PACKED_JOB : JOB_OF_FILES;
+        JobUsage job = config.dataset().packed() ? PACKED_JOB : JOB_OF_FILES;
+        return config.detector().named() ? job.plus(WITH_A_DETECTOR) : job;
     }
 
     /**
