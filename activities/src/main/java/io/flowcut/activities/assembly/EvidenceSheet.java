@@ -10,6 +10,7 @@ import io.flowcut.activities.output.MaskOverlay;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
@@ -86,8 +87,10 @@ final class EvidenceSheet {
         IndexedVideo video = sample.video();
         VideoProber prober = new VideoProber(storage);
         try {
-            VideoInfo info = prober.probe(
-                    prober.asLabelled(new VideoSource(video.videoId(), video.uri(), Optional.empty()), video.digest()));
+            // With a range, the probe lists the other frames without decoding them.
+            VideoSource start = new VideoSource(video.videoId(), video.uri(), Optional.empty())
+                    .with(FootageConfig.DEFAULT.between(0, 1));
+            VideoInfo info = prober.probe(prober.asLabelled(start, video.digest()));
             if (!info.digest().equals(video.digest())) {
                 throw FlowCutException.badInput(video.uri(), "not the video that was labelled");
             }

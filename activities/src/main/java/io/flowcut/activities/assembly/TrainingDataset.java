@@ -26,6 +26,7 @@ import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.FrameRange;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -273,6 +274,13 @@ record TrainingDataset(Storage storage) {
                 Optional.ofNullable(known.ignored()).ifPresent(pixels -> line.put("ignored", pixels));
                 if (video.sources().stream().allMatch(source -> source.video().annotated())) {
                     line.put("annotated", true);
+                }
+                if (2
+                                * reviews.labelled(known).stream()
+                                        .mapToLong(FrameRange::size)
+                                        .sum()
+                        <= known.frames()) {
+                    line.put("clips", true);
                 }
                 if (!reviews.complete(video).isEmpty()) {
                     line.put("complete", reviews.complete(video));

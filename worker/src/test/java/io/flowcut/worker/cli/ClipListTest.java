@@ -109,6 +109,10 @@ class ClipListTest extends CommandTest {
                 .allMatch(line -> line.matches(".*\"frame\":15\\d,.*"));
 
         succeed("dataset", "assemble", path("out"), "--out", path("dataset"));
+        assertThat(Files.readAllLines(folder.resolve("dataset/videos.jsonl")))
+                .hasSize(2)
+                .allMatch(line -> line.contains("\"clips\":true"));
+        succeed("export", path("dataset"), "--format=coco", "--out", path("coco"));
         Set<String> training = recordings("dataset/train.json");
         assertThat(training).hasSize(1);
         assertThat(recordings("dataset/val.json")).hasSize(1).doesNotContainAnyElementsOf(training);

@@ -230,6 +230,7 @@ public final class AssembledDataset implements AutoCloseable {
      * @param range the frames that are in this split; all unless the video was divided by time
      * @param ignored the pixels that were not looked at, and are no background; null where there are none
      * @param annotated whether all its labels come from an annotated dataset
+     * @param clips whether at most half of it was labelled, so that decoding all of it would be a waste
      * @param negatives masks of tracks that people deleted, by frame
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -247,6 +248,7 @@ public final class AssembledDataset implements AutoCloseable {
             FrameRange range,
             @Nullable Rle ignored,
             boolean annotated,
+            boolean clips,
             List<FrameRange> complete,
             List<TrackMask> negatives) {
 
@@ -279,6 +281,7 @@ public final class AssembledDataset implements AutoCloseable {
                     range,
                     ignored,
                     annotated,
+                    clips,
                     complete,
                     negatives);
         }

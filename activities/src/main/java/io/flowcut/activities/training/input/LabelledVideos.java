@@ -36,11 +36,24 @@ public record LabelledVideos(Storage storage) {
         if (ofPart.isPresent()) {
             return ofPart.get();
         }
-        VideoInfo info = new VideoProber(storage).probe(source(video));
+        VideoSource source = source(video);
+        VideoInfo info = Optional.of(source)
+                .filter(any -> video.clips())
+                .map(this::listed)
+                .filter(listed -> listed.frames() == video.frames())
+                .orElseGet(() -> new VideoProber(storage).probe(source));
         return ReleasedReading.of(info, video.digest(), video.width(), video.height(), storage.artifacts())
                 .or(() -> Optional.of(info)
                         .filter(file -> FrameChecksums.areIn(video.fingerprint(), file, storage.artifacts())))
                 .orElseThrow(() -> changed(video));
+    }
+
+    /** The whole video without a view. With a range, the probe lists the other frames without decoding them. */
+    private VideoInfo listed(VideoSource source) {
+        VideoInfo info =
+                new VideoProber(storage).probe(source.with(source.settings().between(0, 1)));
+        return new VideoInfo(
+                source, info.digest(), info.frames(), info.width(), info.height(), info.index(), info.warnings());
     }
 
     private static FlowCutException changed(DatasetVideo video) {
