@@ -1,8 +1,12 @@
 package io.flowcut.activities.output;
 
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import java.awt.image.BufferedImage;
+import java.awt.image.DataBufferByte;
 import java.awt.image.DataBufferInt;
+import java.awt.image.Raster;
+import java.awt.image.WritableRaster;
 import java.util.Arrays;
 
 /** Colours the masks of objects in an image, in the colours of {@link PalettePng}. Not thread-safe. */
@@ -14,11 +18,64 @@ public final class MaskOverlay {
     private static final int LINE_SHARE = 240;
 
     private final BufferedImage image;
+    private final Pixels pixels;
     private final byte[] labels;
+
+    /** The colours of an image, by the number of a pixel. {@link BufferedImage#setRGB} takes many times as long. */
+    private interface Pixels {
+        int get(int index);
+
+        void set(int index, int rgb);
+    }
+
+    private record PackedPixels(int[] colours) implements Pixels {
+        @Override
+        public int get(int index) {
+            return colours[index];
+        }
+
+        @Override
+        public void set(int index, int rgb) {
+            colours[index] = rgb;
+        }
+    }
+
+    private record BytePixels(byte[] bytes) implements Pixels {
+        @Override
+        public int get(int index) {
+            return (bytes[3 * index] & 0xff) << 16 | (bytes[3 * index + 1] & 0xff) << 8 | (bytes[3 * index + 2] & 0xff);
+        }
+
+        @Override
+        public void set(int index, int rgb) {
+            bytes[3 * index] = (byte) (rgb >> 16);
+            bytes[3 * index + 1] = (byte) (rgb >> 8);
+            bytes[3 * index + 2] = (byte) rgb;
+        }
+    }
+
+    /**
+     * Colours an image in its place, which saves a video two copies of each frame. {@link #paint} then returns a view of the same pixels with red and blue
+     * exchanged, since Java draws quickly only in that order. It suits black and white letters.
+     */
+    public static MaskOverlay inPlace(RgbImage image) {
+        BufferedImage model = new BufferedImage(1, 1, BufferedImage.TYPE_3BYTE_BGR);
+        WritableRaster raster = Raster.createWritableRaster(
+                model.getSampleModel().createCompatibleSampleModel(image.width(), image.height()),
+                new DataBufferByte(image.pixels(), image.pixels().length),
+                null);
+        return new MaskOverlay(
+                new BufferedImage(model.getColorModel(), raster, false, null), new BytePixels(image.pixels()));
+    }
 
     /** @param image of {@link BufferedImage#TYPE_INT_RGB}; it is coloured by {@link #paint} */
     public MaskOverlay(BufferedImage image) {
+        this(image, new PackedPixels(((DataBufferInt) image.getRaster().getDataBuffer()).getData()));
+    }
+
+    private MaskOverlay(BufferedImage image, Pixels pixels) {
         this.image = image;
+        this.pixels = pixels;
         labels = new byte[image.getWidth() * image.getHeight()];
     }
 
@@ -43,18 +100,17 @@ public final class MaskOverlay {
         int width = image.getWidth();
         // A line that is still seen when the image is reduced.
         int line = Math.max(1, width / LINE_SHARE);
-        int[] colours = ((DataBufferInt) image.getRaster().getDataBuffer()).getData();
         byte[] background = new byte[width];
         for (int y = 0, row = 0; y < image.getHeight(); y++, row += width) {
             if (!Arrays.equals(labels, row, row + width, background, 0, width)
                     || !Arrays.equals(outlined, row, row + width, background, 0, width)) {
-                paintRow(y, outlined, line, palette, colours);
+                paintRow(y, outlined, line, palette);
             }
         }
         return image;
     }
 
-    private void paintRow(int y, byte[] outlined, int line, byte[] palette, int[] colours) {
+    private void paintRow(int y, byte[] outlined, int line, byte[] palette) {
         int width = image.getWidth();
         // Pixels beyond the image belong to the object, so a pixel at the edge is compared with itself.
         int up = y < line ? 0 : line * width;
@@ -67,9 +123,9 @@ public final class MaskOverlay {
                             || outlined[i - up] != inside
                             || outlined[i + down] != inside);
             if (border) {
-                colours[i] = WHITE;
+                pixels.set(i, WHITE);
             } else if (labels[i] != 0) {
-                colours[i] = blend(colours[i], palette, 3 * (labels[i] & 0xff));
+                pixels.set(i, blend(pixels.get(i), palette, 3 * (labels[i] & 0xff)));
             }
         }
     }

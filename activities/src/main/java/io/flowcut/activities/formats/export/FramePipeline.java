@@ -51,7 +51,7 @@ final class FramePipeline implements AutoCloseable {
                 .mapToLong(video -> dataset.labelledFrames(video).length)
                 .sum();
         int waitingForS3 = export.target().path().isPresent() ? 0 : Parallel.REQUESTS;
-        mostFrames = 3 * CORES + waitingForS3;
+        mostFrames = 2 * CORES + waitingForS3;
         threads = Executors.newFixedThreadPool(CORES + waitingForS3, Daemons.named("export-%d"));
     }
 

@@ -4,18 +4,14 @@ import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.error.FlowCutException;
-import java.awt.image.BufferedImage;
-import java.awt.image.DataBufferInt;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.apache.commons.lang3.function.FailableRunnable;
 import org.bytedeco.ffmpeg.global.avcodec;
 import org.bytedeco.ffmpeg.global.avutil;
-import org.bytedeco.javacpp.IntPointer;
 import org.bytedeco.javacv.FFmpegFrameRecorder;
 import org.bytedeco.javacv.Frame;
 import org.bytedeco.javacv.FrameRecorder;
-import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.Rect;
@@ -76,23 +72,11 @@ final class Mp4Writer implements AutoCloseable {
 
     /** Converts a frame of the video's size for {@link #add}. Any thread may call it. */
     byte[] planes(RgbImage frame) {
-        return planes(
-                PlaneFilter.mat(frame.pixels(), frame.width(), frame.height(), 3), opencv_imgproc.COLOR_RGB2YUV_I420);
-    }
-
-    /** The same for a frame of {@link BufferedImage#TYPE_INT_RGB}. */
-    byte[] planes(BufferedImage frame) {
-        Mat pixels = new Mat(frame.getHeight(), frame.getWidth(), opencv_core.CV_8UC4);
-        new IntPointer(pixels.data()).put(((DataBufferInt) frame.getRaster().getDataBuffer()).getData());
-        return planes(pixels, opencv_imgproc.COLOR_BGRA2YUV_I420);
-    }
-
-    private byte[] planes(Mat pixels, int conversion) {
-        try (pixels;
+        try (Mat pixels = PlaneFilter.mat(frame.pixels(), frame.width(), frame.height(), 3);
                 Rect even = new Rect(0, 0, width, height);
                 Mat cut = new Mat(pixels, even);
                 Mat planes = new Mat()) {
-            opencv_imgproc.cvtColor(cut, planes, conversion);
+            opencv_imgproc.cvtColor(cut, planes, opencv_imgproc.COLOR_RGB2YUV_I420);
             return PlaneFilter.bytes(planes);
         }
     }

@@ -54,8 +54,8 @@ final class VideoExport {
         return seen.count();
     }
 
-    private static BufferedImage paint(RgbImage frame, List<SeenObject> objects, Map<Integer, String> classes) {
-        MaskOverlay overlay = new MaskOverlay(frame.buffered());
+    private static RgbImage paint(RgbImage frame, List<SeenObject> objects, Map<Integer, String> classes) {
+        MaskOverlay overlay = MaskOverlay.inPlace(frame);
         objects.forEach(object -> overlay.add((int) object.track().id(), object.mask()));
         BufferedImage painted = overlay.paint();
         Lettering letters = new Lettering(Math.max(9, painted.getHeight() / 32));
@@ -64,6 +64,6 @@ final class VideoExport {
                     + classes.getOrDefault(object.track().category(), "");
             letters.label(painted, text.strip(), object.mask().box());
         }
-        return painted;
+        return frame;
     }
 }
