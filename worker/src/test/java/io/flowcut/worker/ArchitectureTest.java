@@ -242,7 +242,7 @@ class ArchitectureTest {
     @ArchTest
     static void thePlanVersionRisesWithTheVersionOfEveryStep(JavaClasses classes) throws IllegalAccessException {
         // Raise this for any other change, and by the version of a step that is removed: the sum must never fall.
-        int sum = 1;
+        int sum = 2;
         String steps =
                 "io.flowcut.activities.[video|flow|shots|track|doubts|segment|classes|propose|label|models.flownet|models.tokens]..";
         for (JavaClass type : classes.that(resideInAPackage(steps))) {
