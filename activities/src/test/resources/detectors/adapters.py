@@ -8,6 +8,7 @@ import os
 import string
 import sys
 from pathlib import Path
+from unittest import mock
 
 os.environ["HF_HUB_OFFLINE"] = "1"
 os.environ["YOLO_OFFLINE"] = "true"
@@ -148,11 +149,18 @@ def mask2former(images):
     network = tf.Mask2FormerForUniversalSegmentation(config)
     processor = tf.Mask2FormerImageProcessor(size={"height": 128, "width": 128})
     save("mask2former", network, processor)
+    interpolate = torch.nn.functional.interpolate
+
+    def to_image(masks, size, **options):
+        """The library enlarges the logits to 384x384, but the model's makers to the size of the image."""
+        return interpolate(masks, images[0].size[::-1], **options)
+
     for image in images:
         outputs = network(**processor(images=image, return_tensors="pt"))
-        [one] = processor.post_process_instance_segmentation(
-            outputs, THRESHOLD, target_sizes=[image.size[::-1]], return_binary_maps=True
-        )
+        with mock.patch("torch.nn.functional.interpolate", to_image):
+            [one] = processor.post_process_instance_segmentation(
+                outputs, THRESHOLD, target_sizes=[image.size[::-1]], return_binary_maps=True
+            )
         segments = one["segments_info"]
         names = [CLASSES[segment["label_id"]] for segment in segments]
         yield found([[]] * len(names), [segment["score"] for segment in segments], names, one["segmentation"])

@@ -1,22 +1,51 @@
-"""A model of Ultralytics for detection or instance segmentation, such as YOLO11 or RT-DETR."""
+"""A model of Ultralytics for detection or instance segmentation, such as YOLO11, RT-DETR, YOLOE or YOLO-World."""
 
 import os
 from collections.abc import Callable
 from typing import Any
 
-# The checkpoint lies in this folder, which is the working directory. Nothing may be fetched, installed or reported.
+# The checkpoint lies in this folder, which is the working directory. Nothing may be installed or reported.
 os.environ["YOLO_OFFLINE"] = "true"
 os.environ["YOLO_AUTOINSTALL"] = "false"
 
-from ultralytics import YOLO
+from ultralytics import YOLO, YOLOE, YOLOWorld
+from ultralytics.utils import USER_CONFIG_DIR
 
 NETWORK = YOLO("weights.pt")
-CLASSES = [NETWORK.names[index] for index in range(len(NETWORK.names))]
+NAMES = [NETWORK.names[index] for index in range(len(NETWORK.names))]
+
+
+def takes_words() -> bool:
+    """As published, YOLO-World has the classes of COCO, and YOLOE has none. Other checkpoints keep their classes."""
+    if isinstance(NETWORK, YOLOWorld):
+        return len(NAMES) == 80 and (NAMES[0], NAMES[-1]) == ("person", "toothbrush")
+    if isinstance(NETWORK, YOLOE):
+        return not (hasattr(NETWORK.model, "pe") or NETWORK.model.model[-1].is_fused)
+    return False
+
+
+CLASSES = None if takes_words() else NAMES
+
+
+def set_words(words: list[str]) -> None:
+    # The library downloads its text encoder into the working directory, where it would change the model's digest.
+    folder = os.getcwd()
+    os.chdir(USER_CONFIG_DIR)
+    try:
+        NETWORK.set_classes(words)
+    except ModuleNotFoundError as error:
+        raise ValueError(
+            f"text prompts need: pip install git+https://github.com/ultralytics/CLIP.git ({error})"
+        ) from error
+    finally:
+        os.chdir(folder)
 
 
 def load(device: str, classes: list[str]) -> Callable[[list[Any]], list[dict[str, Any]]]:
     if NETWORK.task not in ("detect", "segment"):
         raise ValueError(f"its task is {NETWORK.task}, but FlowCut needs detect or segment")
+    if CLASSES is None:
+        set_words(classes)
 
     def convert(result: Any) -> dict[str, Any]:
         found = {"xyxy": result.boxes.xyxy, "confidence": result.boxes.conf, "class_id": result.boxes.cls}

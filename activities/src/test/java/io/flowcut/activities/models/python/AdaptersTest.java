@@ -22,6 +22,7 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.ExportedModels;
 import io.flowcut.activities.testing.FileTree;
+import io.flowcut.activities.testing.MakersPython;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.PythonModelFiles;
 import io.flowcut.workflows.config.FeaturesConfig;
@@ -50,6 +51,9 @@ class AdaptersTest {
     /** The library got one image at a time, and a batch adds in another order. */
     private static final double SCORE_ERROR = 1e-3;
 
+    /** Mask2Former's adapter averages the probability of a mask before it enlarges the mask. */
+    private static final double COARSE_SCORE_ERROR = 0.02;
+
     private static Interpreter python;
     private static Path checkpoints;
     private static List<RgbImage> images;
@@ -71,11 +75,11 @@ class AdaptersTest {
             return mask == null ? pixels().area() > 0 : mask.area() > 0;
         }
 
-        boolean matches(FrameObject found) {
+        boolean matches(FrameObject found, double scoreError) {
             boolean sameShape = mask == null
                     ? found.boxOnly() && pixels().equals(found.mask().box())
                     : !found.boxOnly() && mask.iou(found.mask()) > 0.99;
-            return sameShape && name.equals(found.category()) && Math.abs(score - found.score()) < SCORE_ERROR;
+            return sameShape && name.equals(found.category()) && Math.abs(score - found.score()) < scoreError;
         }
     }
 
@@ -154,6 +158,7 @@ class AdaptersTest {
         assertThat(cache().folder(card.name()).resolve("custom.py")).doesNotExist();
         List<List<Expected>> expected =
                 Json.COMPACT.readValue(checkpoints.resolve(checkpoint + ".json").toFile(), new TypeReference<>() {});
+        double scoreError = checkpoint.equals("mask2former") ? COARSE_SCORE_ERROR : SCORE_ERROR;
         PythonModels models = new PythonModels(python, cache(), Optional.empty());
         try (Lease<PythonDetector> lease = models.open(card.sha256().orElseThrow(), "", WORDS)) {
             List<List<FrameObject>> found = lease.model().detectAll(images);
@@ -163,9 +168,21 @@ class AdaptersTest {
                         .filteredOn(Expected::isVisible)
                         .hasSizeGreaterThan(3)
                         .hasSameSizeAs(objects)
-                        .allMatch(one -> objects.stream().anyMatch(one::matches));
+                        .allMatch(one -> objects.stream().anyMatch(object -> one.matches(object, scoreError)));
             }
         }
+    }
+
+    @Test
+    void theAdaptersUseTheSizeThePrecisionAndThePromptsOfTheirMakersAndRepeatNoWork() throws Exception {
+        Path host = Path.of(Adapter.class.getResource("/python").toURI());
+
+        MakersPython.run(
+                "FLOWCUT_DETECTORS_PYTHON",
+                "/detectors/adapter_work.py",
+                folder,
+                checkpoints.toString(),
+                host.toString());
     }
 
     @Test

@@ -1,0 +1,146 @@
+"""Checks what the adapters give to their networks, and how often. The checkpoints are those of adapters.py.
+
+python adapter_work.py FOLDER CHECKPOINTS RESOURCES
+"""
+
+# ruff: noqa: E402 (the libraries read the environment when they are imported)
+import os
+import runpy
+import shutil
+import sys
+import types
+import unittest
+from pathlib import Path
+from unittest import mock
+
+FOLDER, CHECKPOINTS, RESOURCES = (Path(argument) for argument in sys.argv[1:])
+os.environ["HF_HUB_OFFLINE"] = "1"
+os.environ["YOLO_OFFLINE"] = "true"
+os.environ["YOLO_CONFIG_DIR"] = str(FOLDER)
+sys.path.insert(0, str(RESOURCES))
+
+import numpy as np
+import torch
+import transformers as tf
+from flowcut_host import Model
+from flowcut_results import Batch
+from transformers.models.owlv2 import modeling_owlv2
+from ultralytics import YOLO
+
+WORDS = ["person", "cab"]
+IMAGES = list(np.random.default_rng(0).integers(0, 256, (2, 96, 160, 3), np.uint8))
+
+
+def adapter(name, folder):
+    os.chdir(folder)
+    return runpy.run_path(str(RESOURCES / "adapters" / name))
+
+
+def assert_accepted(results):
+    batch = Batch((96, 160), WORDS, 0.05)
+    batch.take(results)
+    assert not batch.encode()["warnings"], batch.warnings
+
+
+def spy(owner, name):
+    return mock.patch.object(owner, name, autospec=True, side_effect=getattr(owner, name))
+
+
+def mask2former_sees_a_frame_at_its_makers_size_and_keeps_a_small_mask():
+    folder = shutil.copytree(CHECKPOINTS / "mask2former", FOLDER / "mask2former")
+    tf.Mask2FormerImageProcessor(size={"height": 384, "width": 384}).save_pretrained(folder)
+    sizes = []
+
+    def disc(rows, columns):
+        """The logits of a disc that has a diameter of 40 pixels in a frame of 1080p."""
+        y, x = (torch.arange(rows) + 0.5) * 1080 / rows, (torch.arange(columns) + 0.5) * 1920 / columns
+        return 20 - torch.hypot(y[:, None] - 500, x - 700)
+
+    def perfect(_, pixel_values, **__):
+        rows, columns = pixel_values.shape[2:]
+        sizes.append((rows, columns))
+        return types.SimpleNamespace(
+            class_queries_logits=torch.tensor([[[0, 9.0, 0, 0]]]),
+            masks_queries_logits=disc(rows // 4, columns // 4)[None, None],
+        )
+
+    with mock.patch.object(tf.Mask2FormerForUniversalSegmentation, "forward", perfect):
+        [found] = adapter("mask2former.py", folder)["load"]("cpu", WORDS)([np.zeros((1080, 1920, 3), np.uint8)])
+    mask, truth = found["mask"][0], disc(1080, 1920) > 0
+    assert sizes == [(768, 1344)], sizes
+    assert found["class_id"].tolist() == [1]
+    assert (mask & truth).sum() / (mask | truth).sum() > 0.97
+
+
+def sam3_encodes_each_prompt_once_and_enlarges_one_mask_at_a_time():
+    load = adapter("sam3.py", CHECKPOINTS / "sam3")["load"]
+    interpolate = mock.Mock(side_effect=torch.nn.functional.interpolate)
+    load.__globals__.update(interpolate=interpolate, has_bfloat16=lambda device: True)
+    with spy(tf.Sam3Model, "get_text_features") as text:
+        results = load("cpu", WORDS)(IMAGES)
+    assert text.call_count == len(WORDS)
+    assert results[0]["mask"].logits[0].dtype == torch.bfloat16
+    assert not interpolate.called
+    assert_accepted(results)
+    assert {call.args[0].shape[:2] for call in interpolate.call_args_list} == {(1, 1)}
+
+
+def owl_encodes_its_prompts_once_and_prepares_images_on_its_device():
+    with spy(modeling_owlv2.Owlv2TextEmbeddings, "forward") as text:
+        detect = adapter("owl.py", CHECKPOINTS / "owlv2")["load"]("cpu", WORDS)
+        with spy(tf.Owlv2ImageProcessor, "preprocess") as preprocess:
+            detect(IMAGES)
+            detect(IMAGES)
+    assert text.call_count == 1
+    assert {call.kwargs["device"] for call in preprocess.call_args_list} == {"cpu"}
+
+
+def yoloe_and_yolo_world_get_the_prompts_unless_they_have_classes_of_their_own():
+    prompts = []
+
+    class Encoder:
+        """Stands in for CLIP, whose package and weights the tests do not have."""
+
+        def tokenize(self, texts):
+            prompts.append((list(texts), Path.cwd()))
+            return torch.zeros(len(texts), 1)
+
+        def encode_text(self, tokens):
+            return torch.randn(len(tokens), 512)
+
+    sys.modules["ultralytics.nn.text_model"] = types.SimpleNamespace(build_text_model=lambda *_, **__: Encoder())
+    for architecture in ("yoloe-11n-seg", "yolov8n-worldv2"):
+        folder = FOLDER / architecture
+        folder.mkdir()
+        network = YOLO(f"{architecture}.yaml")
+        network.model.names = dict(enumerate(["person", *map(str, range(78)), "toothbrush"]))
+        network.save(folder / "weights.pt")
+        prompts.clear()
+
+        published = adapter("ultralytics_yolo.py", folder)
+        assert_accepted(published["load"]("cpu", WORDS)(IMAGES))
+
+        assert published["CLASSES"] is None
+        [(words, downloads)] = prompts
+        assert words == WORDS and downloads != folder and Path.cwd() == folder
+        assert list(published["NETWORK"].names.values()) == WORDS
+
+        network.set_classes(["helmet"])
+        network.save(folder / "weights.pt")
+        assert adapter("ultralytics_yolo.py", folder)["CLASSES"] == ["helmet"]
+
+
+def a_pytorch_without_a_gpu_takes_the_cpu_only_if_the_device_was_left_open():
+    folder = shutil.copytree(CHECKPOINTS / "yolos", FOLDER / "yolos")
+    file = shutil.copy(RESOURCES / "adapters/transformers_detection.py", folder / "model.py")
+    model = Model({"folder": folder, "file": str(file), "oneFile": False, "floor": 0.05})
+    assert model.load("cuda:99", True, [])["device"] == "cpu"
+    with unittest.TestCase().assertRaises((AssertionError, RuntimeError)):
+        model.load("cuda:99", False, [])
+
+
+a_pytorch_without_a_gpu_takes_the_cpu_only_if_the_device_was_left_open()
+mask2former_sees_a_frame_at_its_makers_size_and_keeps_a_small_mask()
+sam3_encodes_each_prompt_once_and_enlarges_one_mask_at_a_time()
+owl_encodes_its_prompts_once_and_prepares_images_on_its_device()
+yoloe_and_yolo_world_get_the_prompts_unless_they_have_classes_of_their_own()
