@@ -1,13 +1,16 @@
-# FlowCut's images, for CPUs and for NVIDIA's GPUs:
+# FlowCut's images, for CPUs, for NVIDIA's GPUs, and for models in Python on such GPUs:
 #
 #   docker build -f worker/Dockerfile --target cpu  -t registry.example.com/flowcut:VERSION .
 #   docker build -f worker/Dockerfile --target cuda -t registry.example.com/flowcut:VERSION-cuda .
+#   docker build -f worker/Dockerfile --target python -t registry.example.com/flowcut:VERSION-python .
 #
 # tools/release/image builds this file without a daemon. To pin the bases, give them as debian:12-slim@sha256:DIGEST.
 #
 # Whatever is fetched lies in a stage that has no sources, or in Maven's cache, so a change of the sources fetches nothing.
 ARG BUILDER=debian:12-slim
 ARG RUNTIME=debian:12-slim
+# Empty means pip's own index, whose PyTorch is for CUDA 12.6.
+ARG TORCH_INDEX=https://download.pytorch.org/whl/cu128
 
 FROM ${BUILDER} AS jdk
 # jlink strips native libraries with objcopy, which is in binutils.
@@ -58,8 +61,7 @@ USER 65532:65532
 # PyTorch's libraries for CUDA, which Maven Central does not have in this version. They bring cuDNN and cuBLAS for ONNX Runtime
 # too; the driver comes from the node.
 FROM runtime AS runtime-cuda
-# Empty means pip's own index, whose PyTorch is for CUDA 12.6.
-ARG TORCH_INDEX=https://download.pytorch.org/whl/cu128
+ARG TORCH_INDEX
 # Debian's pip fails on PyTorch's index. DJL would load libcaffe2_nvrtc at once, which fails without a driver; PyTorch finds it
 # in its new place when a GPU needs it.
 RUN export HOME=/root && apt-get update && apt-get install -y --no-install-recommends python3-venv ca-certificates \
@@ -73,6 +75,22 @@ RUN export HOME=/root && apt-get update && apt-get install -y --no-install-recom
 # The flavour chooses among DJL's bindings, of which one is for CUDA.
 ENV PYTORCH_LIBRARY_PATH=/opt/torch/torch/lib PYTORCH_VERSION=2.7.1 PYTORCH_FLAVOR=cu128 NVIDIA_VISIBLE_DEVICES=all \
     NVIDIA_DRIVER_CAPABILITIES=compute,utility
+
+# Python gets a PyTorch for the same CUDA, so one driver suits both. Ultralytics needs the OpenCV that links libGL and GLib.
+FROM runtime-cuda AS runtime-python
+ARG TORCH_INDEX
+COPY worker/image/requirements.txt /opt/python/
+RUN export HOME=/root && apt-get update && apt-get install -y --no-install-recommends python3-venv ca-certificates libgl1 libglib2.0-0 \
+    && rm -rf /var/lib/apt/lists/* && python3 -m venv /opt/python && cd /opt/python && bin/pip install -q --no-cache-dir pip==25.2 \
+    && bin/pip install -q --no-cache-dir ${TORCH_INDEX:+--index-url "$TORCH_INDEX"} $(grep ^torch requirements.txt) \
+    && bin/pip install -q --no-cache-dir -r requirements.txt
+ENV PATH=/opt/python/bin:$PATH
+
+FROM runtime-python AS python
+COPY --from=build-cuda /libraries /opt/flowcut
+COPY --from=build-cuda /program /opt/flowcut
+RUN /opt/flowcut/archive-classes
+USER 65532:65532
 
 FROM runtime-cuda AS cuda
 COPY --from=build-cuda /libraries /opt/flowcut

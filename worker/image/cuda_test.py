@@ -1,6 +1,7 @@
-"""The image for GPUs on a machine without NVIDIA's driver, where it must work on the CPU.
+"""The images for GPUs on a machine without NVIDIA's driver, where they must work on the CPU.
 
-sudo tools/release/image build cuda && sudo python3 -m unittest -v worker/image/cuda_test.py
+sudo tools/release/image build cuda && sudo tools/release/image build python
+sudo python3 -m unittest -v worker/image/cuda_test.py
 """
 
 import pathlib
@@ -11,9 +12,9 @@ IMAGE = pathlib.Path(__file__).resolve().parents[2] / "tools/release/image"
 
 
 class CudaImageTest(unittest.TestCase):
-    def shell(self, commands):
+    def shell(self, commands, image="cuda"):
         done = subprocess.run(
-            [IMAGE, "run", "cuda", "sh", "-ec", commands],
+            [IMAGE, "run", image, "sh", "-ec", commands],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -32,6 +33,19 @@ class CudaImageTest(unittest.TestCase):
             grep -q segmentation loop/labels/annotations.json
             test -s loop/training/model/model.onnx
             """)
+
+    def test_the_image_with_python_has_our_cuda_and_labels_with_a_model_of_ultralytics(self):
+        commands = """
+            test "$(ls /opt/torch | grep ^nvidia_cuda_runtime)" = \\
+                "$(ls /opt/python/lib/python3*/site-packages | grep ^nvidia_cuda_runtime)"
+            python3 -c 'from transformers import Mask2FormerImageProcessor, Owlv2ForObjectDetection, Sam3Model'
+            python3 -c 'from ultralytics import YOLO; YOLO("yolo11n-seg.yaml").save("random.pt")'
+            flowcut demo --frames 6 --size 160x120 --quiet --out demo
+            flowcut models add random.pt
+            flowcut label "$(find demo -type d -name frames | head -n 1)" --quiet --out labels --detector random
+            cat labels/run.json
+            """
+        self.assertIn("ultralytics 8.", self.shell(commands, image="python"))
 
     def test_the_test_of_a_gpu_fails_without_one_and_a_worker_that_needs_one_does_not_start(self):
         said = self.shell("""
