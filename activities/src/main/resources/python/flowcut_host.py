@@ -96,7 +96,7 @@ class Model:
         # The line that is blamed for a wrong result, which has no traceback.
         self.place = self.file
 
-    def load(self, device: str, words: list[str]) -> dict[str, Any]:
+    def load(self, device: str, may_use_cpu: bool, words: list[str]) -> dict[str, Any]:
         # It is imported here, so that its absence is reported like that of any other package.
         import numpy  # noqa: F401
 
@@ -111,11 +111,20 @@ class Model:
         if not self.classes:
             raise ContractError("it has no CLASSES, so --classes must give the words to look for")
         self.blame(load)
-        self.function = load(device, list(self.classes))
+        if may_use_cpu and torch_cannot_use(device):
+            device = "cpu"
+        try:
+            self.function = load(device, list(self.classes))
+        except Exception:
+            # The model may have imported PyTorch only in this call.
+            if not (may_use_cpu and torch_cannot_use(device)):
+                raise
+            device = "cpu"
+            self.function = load(device, list(self.classes))
         if not callable(self.function):
             raise ContractError(f"load must return a function, but returns {type(self.function).__name__}")
         self.blame(self.function)
-        return {"classes": self.classes, "takesWords": declared is None, "packages": self.packages()}
+        return {"classes": self.classes, "takesWords": declared is None, "packages": self.packages(), "device": device}
 
     def execute(self) -> types.ModuleType:
         os.chdir(self.folder)
@@ -193,6 +202,19 @@ class Model:
         return any(
             os.path.isfile(Path(self.file).parent / text) and not os.path.exists(self.folder / text) for text in texts
         )
+
+
+def torch_cannot_use(device: str) -> bool:
+    """Whether the model has imported a PyTorch that lacks CUDA, a new enough driver, or kernels for this GPU."""
+    torch = sys.modules.get("torch")
+    if torch is None or device == "cpu":
+        return False
+    try:
+        torch.ones(1, device=device).add(1).cpu()
+    except Exception as error:
+        print(f"PyTorch cannot use {device}: {error}", file=sys.stderr)
+        return True
+    return False
 
 
 def is_list_of_names(value: object) -> bool:
@@ -275,7 +297,7 @@ def serve() -> None:
     answers.flush()
     first = json.loads(requests.readline())
     model = Model(first)
-    send(answers, model, attempt(model, model.load, first["device"], first["words"]))
+    send(answers, model, attempt(model, model.load, first["device"], first["mayUseCpu"], first["words"]))
     batches: queue.SimpleQueue[list[NDArray[Any]]] = queue.SimpleQueue()
     threading.Thread(target=read_batches, args=(requests, batches), daemon=True).start()
     with ThreadPoolExecutor(1) as sender:

@@ -65,8 +65,13 @@ public final class VideoOrigins {
     /** Whether this job asks for a video what an earlier one did, wherever the video lies now. */
     boolean askForTheSame(VideoOrigin earlier, VideoSource before, VideoSource now) {
         if (!earlier.request().isEmpty()) {
-            // What the method itself changes in the footage settings was not asked for, and differs between releases.
-            boolean samePart = part(before.with(config.method().footage(before.settings())))
+            // The method sets these two for each video. If the user has changed them, the job's settings say so.
+            Map<String, Boolean> ofMethod = Map.of(
+                    "skipIdle",
+                    now.settings().skipIdle(),
+                    "autoStride",
+                    now.settings().autoStride());
+            boolean samePart = part(before.with(Settings.with(before.settings(), ofMethod)))
                     .equals(part(now));
             Optional<VideoSource.Choice> choice = samePart ? before.choice() : now.choice();
             return earlier.request()

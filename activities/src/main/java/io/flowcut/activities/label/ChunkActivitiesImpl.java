@@ -13,6 +13,7 @@ import io.flowcut.activities.shots.TokensStep;
 import io.flowcut.activities.shots.VideoKeys;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.video.ChunkActivities;
@@ -77,6 +78,15 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
     @Override
     public StepStats predictMasks(ChunkRequest chunk) {
         return propose(Step.PREDICT, chunk);
+    }
+
+    @Override
+    public DetectorConfig checkModel(ChunkRequest video, String job) {
+        return VideoSteps.call(
+                video.video(),
+                progress -> PythonModelCheck.of(video.config().detector(), networks.python())
+                        .orElseThrow()
+                        .process(video.video().view(), job, host, progress));
     }
 
     @Override

@@ -10,7 +10,9 @@ import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.config.Settings;
@@ -79,7 +81,15 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
                 .findFirst()
                 .orElseGet(() -> Settings.with(
                         keys.config(),
-                        Map.of("chunk", planner.chunks(keys.video().frames()))));
+                        Map.of("chunk", planner.chunks(keys.video().frames()), "detector", detector())));
+    }
+
+    /** The probe has to know that a detector sees every frame, and only its card says whether an ONNX file gives masks. */
+    private DetectorConfig detector() {
+        DetectorConfig given = keys.config().detector();
+        boolean masks =
+                proposers().stream().anyMatch(one -> one.tracking().input() == TrackingRules.Input.DETECTED_MASKS);
+        return given.named() && masks ? given.withRateFor(/* masks= */ true) : given;
     }
 
     /** The shots that a proposer has chosen, in frames of the view; empty for one that works in all. */

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.PythonModelFiles;
+import io.flowcut.activities.testing.TestData;
 import io.flowcut.activities.video.TestVideo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -59,6 +61,40 @@ class EveryFrameTest {
         assertThat(labelled.get("masks").asInt()).isEqualTo(FRAMES);
         assertThat(labelled.get("tracks").asInt()).isEqualTo(2);
         assertThat(PythonModelFiles.noted(folder.resolve("journal"), "batch")).contains("16", "8");
+    }
+
+    @Test
+    void anOnnxModelWithMasksSeesTheIdleFramesThatKeyFramesSkip() throws Exception {
+        TestData.unpackRelease("efefd03e", folder);
+        Path video = folder.resolve("pause.avi");
+        Random noise = new Random(0);
+        byte[] wall = Pictures.moving(320, 176, 0, 0, 0).pixels();
+        TestVideo.motionJpeg("avi", 320, 176)
+                .showing(number -> {
+                    byte[] pixels = new byte[wall.length];
+                    int left = 8 * Math.min(number, 5);
+                    for (int p = 0; p < pixels.length / 3; p++) {
+                        boolean inSquare = p / 320 < 24 && p % 320 >= left && p % 320 < left + 24;
+                        double level = (inSquare ? 220 : 20 + (wall[3 * p] & 0xff) / 2.0) + 3 * noise.nextGaussian();
+                        Arrays.fill(pixels, 3 * p, 3 * p + 3, (byte) level);
+                    }
+                    return new RgbImage(320, 176, pixels);
+                })
+                .write(video, 70);
+
+        assertThat(idleFrames(video, "--set=detector.rate=5")).isPositive();
+        assertThat(idleFrames(video, "--set=detector.rate=-1")).isZero();
+    }
+
+    private int idleFrames(Path video, String rate) throws IOException {
+        Path out = Files.createTempDirectory(folder, "out");
+        Outputs.Run run = Outputs.run(
+                List.of("label", video.toString(), "--out=" + out, "--detector=" + folder.resolve("model"), rate));
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return Json.COMPACT
+                .readTree(out.resolve("run.json").toFile())
+                .at("/videos/0/footage/idleFrames")
+                .asInt();
     }
 
     @Test

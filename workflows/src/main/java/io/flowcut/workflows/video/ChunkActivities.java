@@ -1,6 +1,7 @@
 package io.flowcut.workflows.video;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.temporal.activity.ActivityInterface;
 import io.temporal.activity.ActivityMethod;
 import java.util.Optional;
@@ -31,6 +32,13 @@ public interface ChunkActivities {
 
     /** Token masks by a trained model, in place of features and cuts. */
     StepStats predictMasks(ChunkRequest chunk);
+
+    /**
+     * The settings of a detector in Python, with the revision that the workers have, and with whether it gives masks in this video.
+     *
+     * @param job tells this job from earlier ones with the same id
+     */
+    DetectorConfig checkModel(ChunkRequest video, String job);
 
     /** The objects that a detector finds in the key frames. */
     StepStats detectObjects(ChunkRequest chunk);

@@ -131,9 +131,17 @@ public interface VideoActivities {
     /** Stores one of these, from 0, for the probe to find. */
     StepStats probePart(VideoSource source, int part);
 
-    /** @param config the settings of the video, which say so where one proposer suits all of it */
+    /**
+     * @param config the settings of the video, which say so where one proposer suits all of it
+     * @param unchecked whether {@link ChunkActivities#checkModel} has to complete these settings, for another plan
+     */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record Planned(VideoPlan plan, PipelineConfig config) {}
+    record Planned(
+            VideoPlan plan, PipelineConfig config, @Added boolean unchecked) {
+        public Planned(VideoPlan plan, PipelineConfig config) {
+            this(plan, config, /* unchecked= */ false);
+        }
+    }
 
     /**
      * Decides what is done to label a video.

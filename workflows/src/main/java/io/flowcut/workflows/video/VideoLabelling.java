@@ -4,9 +4,11 @@ import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.ChunkConfig;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod.Step;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.video.ClassActivities.NamingRequest;
@@ -18,8 +20,10 @@ import io.flowcut.workflows.video.VideoActivities.Planned;
 import io.flowcut.workflows.video.VideoPlan.Scope;
 import io.flowcut.workflows.video.VideoPlan.Stage;
 import io.temporal.failure.ActivityFailure;
+import io.temporal.workflow.Workflow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
@@ -82,12 +86,27 @@ final class VideoLabelling {
     private VideoCheckpoint plan(VideoCheckpoint probed) {
         PipelineConfig asked = request.ofVideo();
         workflow.awaitRunning();
-        Planned planned = HostSteps.onCpu(asked).to("Plan the work").planVideo(ChunkRequest.all(probed.info(), asked));
-        // The stride of slow motion was chosen for the proposers that the settings ask for.
+        Planned planned = plan(probed.info(), asked);
+        if (planned.unchecked()) {
+            DetectorConfig checked = HostSteps.stubs(ChunkActivities.class, TaskQueues.GPU, asked)
+                    .to("Check the model")
+                    .checkModel(
+                            ChunkRequest.all(probed.info(), asked),
+                            request.job().orElse(Workflow.getInfo().getRunId()));
+            planned = plan(probed.info(), Settings.with(asked, Map.of("detector", checked)));
+        }
+        // The stride of slow motion and the idle frames were chosen for what the settings ask for.
+        boolean needsIdleFrames = probed.info().footage().idleFrames() > 0
+                && planned.config().detector().seesEveryFrame()
+                && !asked.detector().seesEveryFrame();
         FootageConfig footage = probed.info().source().settings();
-        boolean again = probed.info().footage().stride() != 1
+        boolean again = (probed.info().footage().stride() != 1 || needsIdleFrames)
                 && !planned.config().method().footage(footage).equals(footage);
         return (again ? probe(planned.config(), /* listOnly= */ false) : probed).with(planned);
+    }
+
+    private static Planned plan(VideoInfo video, PipelineConfig config) {
+        return HostSteps.onCpu(config).to("Plan the work").planVideo(ChunkRequest.all(video, config));
     }
 
     private VideoCheckpoint processChunks(VideoCheckpoint state) {

@@ -2,6 +2,7 @@ package io.flowcut.workflows.testing;
 
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.config.RequestedMethod.Step;
@@ -331,6 +332,11 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     @Override
     public StepStats predictMasks(ChunkRequest chunk) {
         return chunkStep("predict", chunk);
+    }
+
+    @Override
+    public DetectorConfig checkModel(ChunkRequest video, String job) {
+        return video.config().detector();
     }
 
     @Override

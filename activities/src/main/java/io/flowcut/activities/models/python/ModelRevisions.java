@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.python.PythonDetector.Gives;
 import io.flowcut.activities.models.store.PythonSource;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.error.ErrorType;
@@ -47,21 +48,46 @@ public final class ModelRevisions {
         return read(digest).map(Stored::revision).orElse("");
     }
 
+    public boolean hasSample(String digest) {
+        return read(digest).flatMap(Stored::sample).isPresent();
+    }
+
+    /** What the current revision has shown in real frames. It runs no code. */
+    public Gives gives(String digest) {
+        return read(digest)
+                .flatMap(Stored::sample)
+                .filter(sample -> !sample.objects().isEmpty())
+                .map(sample -> sample.masks() ? Gives.MASKS : Gives.BOXES)
+                .orElse(Gives.UNKNOWN);
+    }
+
     /**
-     * Compares a model with its sample, and returns its revision. It runs the model in a new process, since a loaded one has the weights of its time.
+     * Like {@link #compare}, on a machine that need not have Python or the model's packages, such as one that only opens jobs.
      *
      * @param source a model that this process may run
      */
     public String check(Interpreter python, PythonSource source, String digest) {
+        try (PythonDetector model = new PythonDetector(python, source, digest, List.of())) {
+            return compare(model);
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.MISSING_MODEL);
+            log.info("the model is not compared with its stored frame here: {}", e.getMessage());
+            return current(digest);
+        }
+    }
+
+    /** Compares a model with its sample, and returns its revision. It runs the model in a new process, since a loaded one has the weights of its time. */
+    public String compare(PythonDetector model) {
+        String digest = model.digest();
         Optional<Stored> stored = read(digest);
         Optional<String> change = stored.flatMap(Stored::sample)
                 .flatMap(sample -> sample.changedFile()
                         .map(file -> file + " has changed")
-                        .or(() -> otherResult(new PythonDetector(python, source, digest, sample.words()), sample)));
+                        .or(() -> otherResult(model.another(sample.words()), sample)));
         if (change.isEmpty()) {
             return stored.map(Stored::revision).orElse("");
         }
-        log.warn("{}: {}, so its stored detections are not reused", source.path(), change.get());
+        log.warn("{}: {}, so its stored detections are not reused", model.path(), change.get());
         return write(digest, new Stored(newRevision(), Optional.empty())).revision();
     }
 
@@ -71,13 +97,8 @@ public final class ModelRevisions {
                     ? Optional.empty()
                     : Optional.of("it finds other objects in a stored frame");
         } catch (FlowCutException e) {
-            if (e.type() == ErrorType.BAD_MODEL) {
-                return Optional.of("it fails on a stored frame");
-            }
-            e.rethrowUnless(ErrorType.MISSING_MODEL);
-            // A machine that only opens jobs need not have Python or the model's packages.
-            log.info("the model is not compared with its stored frame here: {}", e.getMessage());
-            return Optional.empty();
+            e.rethrowUnless(ErrorType.BAD_MODEL);
+            return Optional.of("it fails on a stored frame");
         }
     }
 

@@ -18,8 +18,15 @@ import org.slf4j.LoggerFactory;
  * One image with what a model in Python found in it, and the files outside its digest that it had read by then.
  *
  * @param files the SHA-256 of each, by its path
+ * @param masks whether the objects have masks, and not only boxes
  */
-record ModelSample(List<String> words, String device, Map<String, String> files, RgbImage image, List<Found> objects) {
+record ModelSample(
+        List<String> words,
+        String device,
+        Map<String, String> files,
+        RgbImage image,
+        List<Found> objects,
+        boolean masks) {
     /** By how much a score may differ between two runs on a GPU. An edge of a box may differ by a pixel. */
     private static final double SCORE_NOISE = 0.01;
 
@@ -56,7 +63,8 @@ record ModelSample(List<String> words, String device, Map<String, String> files,
                 .orElseThrow();
         Map<String, String> files = new TreeMap<>();
         model.outsideFiles().forEach(file -> digest(file).ifPresent(digest -> files.put(file, digest)));
-        return new ModelSample(model.words(), model.device(), files, images.get(best), found.get(best));
+        boolean masks = results.get(best).stream().noneMatch(FrameObject::boxOnly);
+        return new ModelSample(model.words(), model.device(), files, images.get(best), found.get(best), masks);
     }
 
     private static List<Found> summarise(List<FrameObject> objects) {

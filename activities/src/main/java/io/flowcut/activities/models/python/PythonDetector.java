@@ -16,6 +16,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +57,7 @@ public final class PythonDetector implements Detector {
     private volatile @Nullable ModelProcess process;
     private volatile @Nullable Loaded loaded;
     private volatile List<String> outsideFiles = List.of();
+    private volatile boolean hasAnswered;
     private volatile boolean closed;
 
     /**
@@ -62,8 +65,9 @@ public final class PythonDetector implements Detector {
      *
      * @param classes its CLASSES, or else the words that it was given
      * @param packages the versions of Python and of the packages that it imports
+     * @param device the one that it was loaded on
      */
-    public record Loaded(List<String> classes, boolean takesWords, String packages) {}
+    public record Loaded(List<String> classes, boolean takesWords, String packages, String device) {}
 
     /** What a result shows of a model. One without objects and without masks shows nothing. */
     public enum Gives {
@@ -101,8 +105,30 @@ public final class PythonDetector implements Detector {
         return digest;
     }
 
+    Path path() {
+        return source.path();
+    }
+
     String device() {
-        return python.torchDevice();
+        return loaded().map(Loaded::device).orElseGet(python::torchDevice);
+    }
+
+    /** The same model in a process of its own. */
+    PythonDetector another(List<String> otherWords) {
+        return new PythonDetector(python, source, digest, otherWords);
+    }
+
+    /** Ends its process after the present batch, and holds back further batches during some work. So that work can load the model without a second copy on the GPU. */
+    public <T> T whileUnloaded(Supplier<T> work) {
+        sending.lock();
+        receiving.lock();
+        try {
+            unload();
+            return work.get();
+        } finally {
+            receiving.unlock();
+            sending.unlock();
+        }
     }
 
     /** What has been logged about its results, each of them once. */
@@ -192,6 +218,7 @@ public final class PythonDetector implements Detector {
                     .forEach(warning -> log.warn("{}: {}", source.main(), warning));
             outsideFiles =
                     answer.path("files").valueStream().map(JsonNode::asText).toList();
+            hasAnswered = true;
             return Optional.of(answer.path("results"));
         }
         if (answer.hasNonNull("image")) {
@@ -239,7 +266,6 @@ public final class PythonDetector implements Detector {
             unload();
             throw new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, source.path() + " is unloaded");
         }
-        String device = python.torchDevice();
         Map<String, ?> request = Map.of(
                 "folder",
                 started.folder().toString(),
@@ -250,7 +276,9 @@ public final class PythonDetector implements Detector {
                 "floor",
                 FLOOR,
                 "device",
-                device,
+                python.torchDevice(),
+                "mayUseCpu",
+                python.device().equals("auto"),
                 "words",
                 words);
         started.send(request, List.of());
@@ -262,7 +290,12 @@ public final class PythonDetector implements Detector {
         Loaded model = Json.COMPACT.convertValue(answer, Loaded.class);
         loaded = model;
         double seconds = Math.round((System.nanoTime() - start) * 1e-8) / 10.0;
-        log.info("loaded {} with {} on {} in {} s", source.path(), model.packages(), device, seconds);
+        log.info("loaded {} with {} on {} in {} s", source.path(), model.packages(), model.device(), seconds);
+        if (!model.device().equals(python.torchDevice())) {
+            log.warn(
+                    "{} runs on the CPU, since its PyTorch cannot use the GPU; install one that suits NVIDIA's driver",
+                    source.path());
+        }
         return started;
     }
 
@@ -313,6 +346,17 @@ public final class PythonDetector implements Detector {
     @Override
     public BatchSize batch() {
         return batch;
+    }
+
+    /** Ends a process that has only failed. It has left no sample, so no check would notice that its faulty weights are replaced. */
+    public void unloadIfUseless() {
+        if (!hasAnswered && receiving.tryLock()) {
+            try {
+                unload();
+            } finally {
+                receiving.unlock();
+            }
+        }
     }
 
     private void unload() {

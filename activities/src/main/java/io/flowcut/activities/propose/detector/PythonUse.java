@@ -94,6 +94,8 @@ final class PythonUse implements Detector {
 
     @Override
     public void close() {
-        lease.close();
+        try (lease) {
+            lease.model().unloadIfUseless();
+        }
     }
 }
