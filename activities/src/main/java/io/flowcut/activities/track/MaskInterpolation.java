@@ -242,14 +242,15 @@ public record MaskInterpolation(
         }
     }
 
-    /** Detections and prompts of different classes may overlap, as a helmet does its person. */
+    /** Detections and prompts of different classes may overlap, as a helmet does its person. An object that was missed is behind all but such parts. */
     private boolean hides(Claim front, Claim behind) {
-        return !(rules.detections() || rules.prompts())
-                || behind.missed()
-                || (!rules.hasOwnMasks()
-                        && front.owner()
-                                .track
-                                .className()
-                                .equals(behind.owner().track.className()));
+        if (!rules.detections() && !rules.prompts()) {
+            return true;
+        }
+        boolean sameClass =
+                front.owner().track.className().equals(behind.owner().track.className());
+        return behind.missed()
+                ? sameClass || !front.mask().mask().liesMostlyIn(behind.mask().mask())
+                : sameClass && !rules.hasOwnMasks();
     }
 }

@@ -369,9 +369,8 @@ class ReleasedOutputTest extends CommandTest {
         unpackRelease("efefd03e");
         List<String> approved = checked(json("labels/annotations.json"));
         succeed("export", path("labels"), "--format", "yolo", "--out", path("yolo"));
-        assertThat(files("yolo/images"))
-                .as("all but the gap before the validation frames")
-                .hasSize(24 - 2);
+        assertThat(files("yolo/images")).hasSize(24);
+        assertThat(files("yolo/images/gap")).hasSize(2);
         succeed("review", path("labels"), "--out", path("review"));
 
         succeed("export", path("labels"), "--format", "cvat", "--out", path("tracks.zip"));

@@ -113,6 +113,7 @@ class DetectorLabelsTest {
         assertThat(person.at("/areas/5").asInt()).isEqualTo(1000);
         assertThat(person.at("/mask_scores/5").asDouble()).isEqualTo(0.3);
         assertThat(person.get("filled_frames")).hasToString("[3]");
+        assertThat(person.at("/areas/3").asInt()).isEqualTo(1000);
         assertThat(json("out/annotations.json").at("/annotations/1").has("filled_frames"))
                 .isFalse();
         assertThat(json("out/run.json").at("/videos/0/detections/duplicates").asInt())
