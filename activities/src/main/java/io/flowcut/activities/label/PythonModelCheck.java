@@ -40,7 +40,13 @@ record PythonModelCheck(DetectorConfig detector, PythonModel python, PythonModel
 
     /** Any worker can tell, without the model. */
     boolean isNeeded() {
-        return (isOnService() && revisions.hasSample(detector.sha256())) || (!python.masks() && gives() != Gives.BOXES);
+        return (isOnService() && mayBeOutdated()) || (!python.masks() && gives() != Gives.BOXES);
+    }
+
+    /** A revision that has just replaced the job's has no sample until the model has run again. */
+    private boolean mayBeOutdated() {
+        return revisions.hasSample(detector.sha256())
+                || !revisions.current(detector.sha256()).equals(python.revision());
     }
 
     /** A command that runs its job alone has compared the weights when it tested the model. */

@@ -39,8 +39,13 @@ public final class Appearance {
 
     /** An object with its mask in an image as the tracker gets it: with its embedding, and at the size of the video. */
     public static FrameObject describe(FrameObject object, Rle mask, RgbImage image, VideoInfo video) {
+        return describe(object, mask, image, video, SAMPLES);
+    }
+
+    /** @param samples the most pixels that are looked at */
+    public static FrameObject describe(FrameObject object, Rle mask, RgbImage image, VideoInfo video, double samples) {
         return new FrameObject(mask, object.score())
-                .with(object.identity(), object.category(), of(image, BoxedMask.of(mask)))
+                .with(object.identity(), object.category(), of(image, BoxedMask.of(mask), samples))
                 .resized(video.width(), video.height());
     }
 
@@ -48,8 +53,7 @@ public final class Appearance {
         return of(image, mask, SAMPLES);
     }
 
-    /** @param samples the most pixels that are looked at */
-    public static Embedding of(RgbImage image, BoxedMask mask, double samples) {
+    private static Embedding of(RgbImage image, BoxedMask mask, double samples) {
         Box box = mask.box();
         int step = (int) Math.ceil(Math.sqrt(mask.inside().area() / samples));
         RgbImage sample = image.sample(box, step);

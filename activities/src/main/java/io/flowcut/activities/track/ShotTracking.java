@@ -142,7 +142,10 @@ final class ShotTracking implements AutoCloseable {
         });
 
         if (rules.findsDivisions()) {
-            List<Track> related = inWhole(Divisions.process(tracks, rules, spill, () -> filled.finished(0)), shot);
+            List<Track> divided = Divisions.process(tracks, rules, spill, () -> filled.finished(0));
+            // The pieces of one individual have been united.
+            tally.duplicates += VideoTracks.countMasks(tracks) - VideoTracks.countMasks(divided);
+            List<Track> related = inWhole(divided, shot);
             found.addAll(related);
             families.add(related);
             return;

@@ -56,9 +56,7 @@ record JobUsage(double requests, double activities, double events) {
      * @param distinct those that the stages work on, without repeats and idle frames
      */
     static JobUsage ofVideo(VideoPlan plan, PipelineConfig config, int frames, int distinct) {
-        // As in Planner.chunks: a detector that needs no flow stores checkpoints, and has long chunks.
-        boolean lengthened =
-                plan.stage(Step.FLOW).isEmpty() && plan.stage(Step.DETECT).isPresent();
+        boolean lengthened = plan.hasLongChunks();
         int chunks = (lengthened ? config.chunk().lengthened(distinct) : config.chunk()).chunks(distinct);
         int parts = config.chunk().parts(distinct).chunks(distinct);
         int windows = config.method().windows(distinct).chunks(distinct);

@@ -92,9 +92,8 @@ final class HostSteps {
     }
 
     /** The steps of a chunk before objects are found, or those of a part. What is lost from a scratch folder, another host computes again. */
-    void process(List<Stage> stages) {
-        // Without flow, a detector's chunks are long and have checkpoints.
-        resumes = stages.stream().allMatch(stage -> stage.is(Step.DETECT));
+    void process(List<Stage> stages, boolean checkpoints) {
+        resumes = checkpoints;
         run(() -> runOnHost(stages), e -> isHostLost(e) || is(e, ErrorType.LOST_ARTIFACT.typeName()), stats);
     }
 

@@ -7,6 +7,7 @@ import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.PythonModel;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.error.ErrorType;
@@ -63,7 +64,7 @@ final class VideoLabelling {
         workflow.stage("chunks");
         // Shots are known once the objects were found.
         if (state.shots().isEmpty()) {
-            state = findObjects(processChunks(state));
+            state = findObjects(inEveryFrameIfMasks(processChunks(state)));
             shown = Optional.of(state.plan());
         }
         VideoResult video = match(makeMasks(findTracks(state.inParts() ? processParts(state) : state)));
@@ -111,7 +112,8 @@ final class VideoLabelling {
 
     private VideoCheckpoint processChunks(VideoCheckpoint state) {
         List<Stage> stages = state.plan().stages(Scope.CHUNK);
-        ChunkPass.Work onHost = (chunk, done) -> new HostSteps(chunk, workflow, done).process(stages);
+        ChunkPass.Work onHost = (chunk, done) -> new HostSteps(chunk, workflow, done)
+                .process(stages, state.plan().hasLongChunks());
         try {
             return stages.isEmpty()
                     ? state
@@ -124,6 +126,26 @@ final class VideoLabelling {
             }
             throw e;
         }
+    }
+
+    /** A model in Python that was planned for boxes, since it had found nothing yet, may have given masks by now. */
+    private VideoCheckpoint inEveryFrameIfMasks(VideoCheckpoint state) {
+        if (!state.planned().orElseThrow().unchecked() || givesMasks(state)) {
+            return state;
+        }
+        VideoCheckpoint again = plan(new VideoCheckpoint(
+                state.info(),
+                0,
+                state.stats(),
+                state.startedMillis(),
+                List.of(),
+                Optional.empty(),
+                /* inParts= */ false));
+        return givesMasks(again) ? processChunks(again) : state;
+    }
+
+    private static boolean givesMasks(VideoCheckpoint state) {
+        return state.config().detector().python().filter(PythonModel::masks).isPresent();
     }
 
     private VideoCheckpoint findObjects(VideoCheckpoint state) {
@@ -152,7 +174,8 @@ final class VideoLabelling {
 
     private VideoCheckpoint processParts(VideoCheckpoint state) {
         List<Stage> stages = state.plan().stages(Scope.PART);
-        ChunkPass.Work onHost = (part, done) -> new HostSteps(part, workflow, done).process(stages);
+        ChunkPass.Work onHost =
+                (part, done) -> new HostSteps(part, workflow, done).process(stages, /* checkpoints= */ false);
         return pass(state, Scope.PART, state.config().chunk()::parts, onHost).afterParts();
     }
 

@@ -85,6 +85,11 @@ public record VideoPlan(List<Proposer> proposers, List<Stage> stages) {
         return stages.stream().filter(stage -> stage.scope() == scope).toList();
     }
 
+    /** Whether a detector works without flow. Its chunks are then long, and store checkpoints. */
+    public boolean hasLongChunks() {
+        return stage(Step.DETECT).isPresent() && stage(Step.FLOW).isEmpty();
+    }
+
     public Optional<Stage> stage(Step step) {
         return stages.stream().filter(stage -> stage.is(step)).findFirst();
     }

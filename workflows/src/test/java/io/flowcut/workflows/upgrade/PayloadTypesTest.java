@@ -15,6 +15,7 @@ import io.flowcut.workflows.GpuUse;
 import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.api.AssembleRequest;
 import io.flowcut.workflows.api.LabelRequest;
+import io.flowcut.workflows.api.SelectRequest;
 import io.flowcut.workflows.api.SelfTrainRequest;
 import io.flowcut.workflows.api.TrainRequest;
 import io.flowcut.workflows.config.FootageConfig;
@@ -31,8 +32,8 @@ import org.junit.jupiter.api.Test;
 /** The rules for unknown and added fields, for every record of this module, which is all that travels through Temporal. */
 public class PayloadTypesTest {
     /** Users write these, and a typing error is refused. */
-    private static final Set<Class<?>> REQUESTS =
-            Set.of(LabelRequest.class, AssembleRequest.class, TrainRequest.class, SelfTrainRequest.class);
+    private static final Set<Class<?>> REQUESTS = Set.of(
+            LabelRequest.class, AssembleRequest.class, TrainRequest.class, SelfTrainRequest.class, SelectRequest.class);
 
     private static final Set<Class<?>> NO_PAYLOADS =
             Set.of(ActivityStubs.class, StagedWorkflow.Details.class, RequestedMethod.class);

@@ -62,7 +62,7 @@ public record FrameRunner(FrameWorkers workers) {
     }
 
     /**
-     * Like {@link #run}, for a chunk that may take minutes. It stores {@link Checkpoints} on the way, and begins after those of earlier attempts. A process
+     * Like {@link #run}, for a chunk that may take minutes. It stores {@link ChunkCheckpoints} on the way, and begins after those of earlier attempts. A process
      * that is about to end finishes only the frames that it has read.
      */
     public <I> StepStats runResuming(
@@ -75,7 +75,7 @@ public record FrameRunner(FrameWorkers workers) {
             if (store.has(key.hex())) {
                 return new StepStats(key.step(), 0, frames.size(), time.seconds());
             }
-            Checkpoints checkpoints = new Checkpoints(store, key, frames, progress);
+            ChunkCheckpoints checkpoints = new ChunkCheckpoints(store, key, frames, progress);
             store.write(key.hex(), out -> {
                 FrameRange left = checkpoints.copyTo(out);
                 try (FrameStep<I> step = steps.get();
@@ -87,6 +87,11 @@ public record FrameRunner(FrameWorkers workers) {
                                 checkpoints.add(record);
                             },
                             written -> checkpoints.report(time.seconds()));
+                } catch (FlowCutException e) {
+                    if (e.type().retryable() && e.type() != ErrorType.STORAGE) {
+                        checkpoints.saveBeforeRetry(time.seconds());
+                    }
+                    throw e;
                 }
                 checkpoints.requireComplete();
             });

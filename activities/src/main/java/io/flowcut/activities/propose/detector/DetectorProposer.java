@@ -9,7 +9,6 @@ import io.flowcut.activities.classes.DetectorClasses;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Scores;
@@ -207,9 +206,7 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
     /** Gives masks their embeddings at once, which saves decoding the frame again. */
     private static FrameObjects described(FrameObjects found, RgbImage image, VideoInfo video) {
         List<FrameObject> objects = found.objects().stream()
-                .map(object -> object.with(
-                                null, object.category(), Appearance.of(image, BoxedMask.of(object.mask()), SAMPLES))
-                        .resized(video.width(), video.height()))
+                .map(object -> Appearance.describe(object, object.mask(), image, video, SAMPLES))
                 .toList();
         return new FrameObjects(found.frame(), video.width(), video.height(), objects);
     }

@@ -371,6 +371,25 @@ class FrameRunnerTest {
     }
 
     @Test
+    void aLongChunkKeepsWhatItHadFinishedBeforeItsModelCrashed() {
+        FrameRunner runner = new FrameRunner(oneThread);
+        FileArtifactStore store = new FileArtifactStore(root);
+        Step crashing = new Step();
+        crashing.onCompute = frame -> {
+            if (frame == FRAMES.first() + 5) {
+                throw new FlowCutException(ErrorType.MODEL_CRASHED, "SIGSEGV");
+            }
+        };
+        assertThatThrownBy(() -> runner.runResuming(KEY, FRAMES, () -> crashing, store, new FakeProgress(1)))
+                .hasMessage("SIGSEGV");
+
+        StepStats result = runner.runResuming(KEY, FRAMES, Step::new, store, new FakeProgress(2));
+
+        assertOutput(result);
+        assertThat(result.reused()).isEqualTo(5);
+    }
+
+    @Test
     void aReadThatAnInterruptBreaksIsAStopAndNoBadInput() {
         Step step = new Step();
         step.onRead = frame -> {

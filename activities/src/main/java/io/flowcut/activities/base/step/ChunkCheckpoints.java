@@ -18,7 +18,7 @@ import java.util.Optional;
  * The records of a long chunk that are stored before it is finished, so that a lost worker costs less than a minute. A checkpoint is keyed by its first
  * frame and holds its length, so each one leads to the next. No result refers to them, and the garbage collection removes them. Not thread-safe.
  */
-final class Checkpoints {
+final class ChunkCheckpoints {
     /** A fast model finishes its chunk sooner, and so stores none. */
     private static final Duration INTERVAL = Duration.ofSeconds(40);
 
@@ -31,7 +31,7 @@ final class Checkpoints {
     private int saved;
     private int found;
 
-    Checkpoints(RecordStore store, StepKey key, FrameRange frames, StepProgress progress) {
+    ChunkCheckpoints(RecordStore store, StepKey key, FrameRange frames, StepProgress progress) {
         this.store = store;
         this.key = key;
         this.frames = frames;
@@ -73,6 +73,14 @@ final class Checkpoints {
             save();
         }
         progress.done(new StepStats(key.step(), unsaved.size(), saved, seconds));
+    }
+
+    /** Keeps what a failed attempt has finished, so that a model which crashes now and then gets through its chunk. The report tells the next attempt so. */
+    void saveBeforeRetry(double seconds) {
+        if (!isComplete() && !unsaved.isEmpty()) {
+            save();
+            report(seconds);
+        }
     }
 
     /** @throws StepStoppedException after storing a checkpoint, if frames are left because the process is about to end */
