@@ -6,6 +6,7 @@ import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.RequestedMethod;
 import io.flowcut.workflows.config.RequestedMethod.Step;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.dataset.DatasetActivities.ExportRequest;
 import io.flowcut.workflows.dataset.DatasetActivities.ManifestIndex;
@@ -251,7 +252,10 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
     public Planned planVideo(ChunkRequest video) {
         begin("plan", video.video().source().videoId(), 0);
         PipelineConfig config = better.orElse(video.config());
-        return new Planned(plan(config), config);
+        return new Planned(
+                plan(config),
+                config,
+                config.detector().python().filter(model -> !model.masks()).isPresent());
     }
 
     /** One proposer, with the stages that the settings lead to and those that a test has declared. */
@@ -336,7 +340,10 @@ public final class FakeSteps implements ChunkActivities, VideoActivities, Datase
 
     @Override
     public DetectorConfig checkModel(ChunkRequest video, String job) {
-        return video.config().detector();
+        // The model shows its masks only in the detection step.
+        DetectorConfig given = video.config().detector();
+        Map<String, Boolean> found = Map.of("masks", !calls("detect").isEmpty());
+        return Settings.with(given, Map.of("python", given.python().map(model -> Settings.with(model, found))));
     }
 
     @Override

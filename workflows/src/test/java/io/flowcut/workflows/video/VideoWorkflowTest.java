@@ -16,6 +16,7 @@ import io.flowcut.workflows.Progress;
 import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.DatasetConfig;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.FlowConfig;
@@ -23,6 +24,8 @@ import io.flowcut.workflows.config.OutlineConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.config.PromptsConfig;
+import io.flowcut.workflows.config.PythonModel;
+import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FailureCause;
 import io.flowcut.workflows.error.FlowCutException;
@@ -45,6 +48,7 @@ import io.temporal.testing.TestWorkflowEnvironment;
 import io.temporal.testing.TestWorkflowExtension;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -413,6 +417,20 @@ class VideoWorkflowTest {
                 .filteredOn(call -> call.step().equals("flow"))
                 .map(FakeSteps.Call::taskQueue)
                 .containsExactly(TaskQueues.GPU, TaskQueues.GPU, TaskQueues.GPU, TaskQueues.ON_DEMAND);
+    }
+
+    @Test
+    void aModelThatShowsItsMasksAfterThePlanDetectsOnceMore(TestWorkflowEnvironment environment) {
+        PythonModel python = new PythonModel(List.of("car"), false, /* masks= */ false, 0.5, "", "");
+        DetectorConfig detector = new DetectorConfig("mine", 0, -1, 1, false, "", Optional.of(python));
+        VideoRequest usual = withoutNetwork(1000, 1);
+        PipelineConfig config = Settings.with(usual.config(), Map.of("detector", detector));
+
+        LabellingWorkers.start(environment, steps)
+                .video(ID)
+                .labelVideo(usual.next(config, Optional.empty(), 0, Optional.empty()));
+
+        assertThat(steps.calls("detect")).containsExactly("detect v 0", "detect v 0");
     }
 
     @Test
