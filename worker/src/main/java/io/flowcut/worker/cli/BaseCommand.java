@@ -2,6 +2,7 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
+import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.ModelPaths;
@@ -104,20 +105,17 @@ abstract class BaseCommand implements Callable<Integer> {
     }
 
     /**
-     * Loads the configuration of a labelling job. A model of MLflow's registry is replaced by a copy of its version.
+     * Completes the configuration of a labelling job. A model of MLflow's registry is replaced by a copy of its version.
      *
-     * @param settings assignments that win over those of the command line
      * @param store the artifact store of the job, given its settings
      */
-    final FlowCutConfig loadWithModel(
-            ConfigOptions options, List<String> settings, Function<StorageConfig, StorageOptions> store) {
-        return withModel(options.load(environment(), settings), store);
-    }
-
-    /** Replaces a model of MLflow's registry by a copy of its version, in a configuration that is loaded already. */
-    final FlowCutConfig withModel(FlowCutConfig given, Function<StorageConfig, StorageOptions> store) {
+    final FlowCutConfig withModel(
+            FlowCutConfig given, List<String> inputs, Function<StorageConfig, StorageOptions> store) {
+        // A list may name prompts for its rows, and a collection keeps those. Perhaps only the workers can read them.
         refuseIf(
-                !given.pipeline().prompts().given(),
+                !given.pipeline().prompts().given()
+                        && inputs.stream().noneMatch(InputResolver::isList)
+                        && !isGiven("--append"),
                 "without --prompts or --learn-from",
                 "--add-missing",
                 "--first-frame",

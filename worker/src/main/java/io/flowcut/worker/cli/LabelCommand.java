@@ -92,7 +92,7 @@ class LabelCommand extends BaseCommand {
         List<String> assignments = videos.settings();
         assignments.addAll(settings());
         FlowCutConfig given = config.load(environment(), assignments);
-        FlowCutConfig loaded = withModel(given, storage -> Output.store(storage, out));
+        FlowCutConfig loaded = withModel(given, videos.inputs, storage -> Output.store(storage, out));
         LabelJob job = new LabelJob(videos.inputs, name, replace.wanted, given.pipeline());
         append.check(this, learns(loaded));
         if (learns(loaded)) {

@@ -266,9 +266,9 @@ final class PlanCommand extends BaseCommand {
         FlowCutConfig given;
         Planner run;
         try (WorkFolder work = new WorkFolder()) {
-            given = loadWithModel(
-                    config,
-                    method.settings(),
+            given = withModel(
+                    config.load(environment(), method.settings()),
+                    inputs,
                     storage -> storage.options(work.path().toString()));
             try (ModelRuntime runtime = new ModelRuntime(given.models().open(), "cpu", 0);
                     AnyFiles files = new AnyFiles(given.storage().options(""))) {

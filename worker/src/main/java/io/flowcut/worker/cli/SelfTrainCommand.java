@@ -106,7 +106,7 @@ final class SelfTrainCommand extends BaseCommand {
         FlowCutConfig given = SelfTrainSettings.load(defaults -> config.load(environment(), defaults, settings()));
         Function<StorageConfig, StorageOptions> store =
                 storage -> detach ? storage.shared() : Output.store(storage, out);
-        FlowCutConfig loaded = withInitialWeights(withModel(given, store), store);
+        FlowCutConfig loaded = withInitialWeights(withModel(given, videos.inputs, store), store);
         require(
                 !loaded.pipeline().prompts().learn(),
                 "--learn-from: flowcut label takes this option, and trains a model too");

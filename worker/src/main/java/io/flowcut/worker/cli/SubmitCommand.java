@@ -69,7 +69,7 @@ final class SubmitCommand extends BaseCommand {
     void execute() {
         Submitter submitter = new Submitter(this, temporal, order.order(this), json.wanted);
         FlowCutConfig given = config.load(environment(), videos.settings());
-        FlowCutConfig loaded = withModel(given, StorageConfig::shared);
+        FlowCutConfig loaded = withModel(given, videos.inputs, StorageConfig::shared);
         append.check(this, learns(loaded));
         JobOutput output = JobOutput.of(out);
         String name = videos.name.orElseGet(output::name);

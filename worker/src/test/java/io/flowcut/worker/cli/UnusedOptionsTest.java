@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -96,6 +98,18 @@ class UnusedOptionsTest extends CommandTest {
 
         assertThat(err.toString().strip()).hasLineCount(1).contains(lastOption(line) + " has no effect");
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"videos.csv", "videos.jsonl"})
+    void theOptionsOfPromptsAreAcceptedWithAListWhichMayNamePrompts(String list) throws IOException {
+        Files.writeString(
+                folder.resolve(list),
+                list.endsWith("csv")
+                        ? "path,prompts\na.mp4,a.txt\n"
+                        : "{\"path\": \"a.mp4\", \"prompts\": \"a.txt\"}\n");
+
+        succeed("plan", path(list), "--first-frame=0", "--add-missing", "--prompts-size=64x48", "--prompts-step=2");
     }
 
     @Test

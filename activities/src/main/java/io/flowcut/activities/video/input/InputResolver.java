@@ -212,7 +212,7 @@ public final class InputResolver {
                 limit.check(input, found.size());
                 counted.finished(found.size());
             };
-            String shown = Redaction.of(input.isBlank() ? "input" : input);
+            String shown = shown(input);
             Location place = Location.of(input, shown);
             FileSystem.Entry entry = storage.files()
                     .stat(place)
@@ -315,9 +315,22 @@ public final class InputResolver {
         return all;
     }
 
+    /** Whether an input has the name of a list. It is not opened. */
+    public static boolean isList(String input) {
+        return isList(Location.of(input, shown(input)));
+    }
+
+    private static String shown(String input) {
+        return Redaction.of(input.isBlank() ? "input" : input);
+    }
+
+    private static boolean isList(Location file) {
+        return ManifestReader.isPlainList(file) || InputKind.of(file.name()) == InputKind.MANIFEST;
+    }
+
     private void resolveFile(String shown, FileSystem.Entry entry, ManifestReader list, Consumer<Candidate> sink) {
         Location place = entry.location();
-        switch (ManifestReader.isPlainList(place) ? InputKind.MANIFEST : InputKind.of(storage.files(), place)) {
+        switch (isList(place) ? InputKind.MANIFEST : InputKind.of(storage.files(), place)) {
             case VIDEO, ANIMATION -> sink.accept(Candidate.at(place, Location.stem(place.name()), place));
             case MANIFEST -> list.read(faults);
             case PICTURE -> {
