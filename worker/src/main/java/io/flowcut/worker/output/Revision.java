@@ -121,10 +121,10 @@ public final class Revision {
         Staging staging = writer.stage();
         EarlierLabels earlier = new EarlierLabels(output, base, found, checked, changed);
         boolean packed = facts.config().pipeline().dataset().packed();
+        OutputBuilder.Assembled assembled = assemble(staging, facts, checked, earlier);
         Commit.Masks masks = packed
                 ? Commit.Masks.ofVideos(List.of(), outdated())
-                : stageMasks(staging, facts, checked, changed, earlier);
-        OutputBuilder.Assembled assembled = assemble(staging, facts, checked, earlier);
+                : stageMasks(staging, touched(assembled, checked, changed), earlier);
         if (packed) {
             staging.requireParts();
         }
@@ -170,16 +170,18 @@ public final class Revision {
         return outdated;
     }
 
-    /** Stages the PNGs whose pixels change. A video gets all of them again if some are missing, or if its published tracks are not known. */
-    private Commit.Masks stageMasks(
-            Staging staging,
-            SummaryFacts facts,
-            CheckedTracks checked,
-            Predicate<VideoResult> changed,
-            EarlierLabels earlier) {
-        List<VideoResult> videos = Streams.stream(new Outcomes(store).labelled(found))
-                .filter(changed)
+    /** The assembled videos whose PNGs may be outdated. They include those with an edit that was saved after {@code changed} was decided. */
+    private List<VideoResult> touched(
+            OutputBuilder.Assembled assembled, CheckedTracks checked, Predicate<VideoResult> changed) {
+        Set<String> published = base.masks();
+        return Streams.stream(new Outcomes(store).labelled(assembled.manifest().corrected()))
+                .filter(changed.or(
+                        video -> checked.has(video.info()) && !published.contains(OutputSnapshot.masksOf(video))))
                 .toList();
+    }
+
+    /** Stages the PNGs whose pixels change. A video gets all of them again if some are missing, or if its published tracks are not known. */
+    private Commit.Masks stageMasks(Staging staging, List<VideoResult> videos, EarlierLabels earlier) {
         WrittenMasks written = new WrittenMasks(
                 files, output.root(), videos.stream().map(VideoResult::videoId).toList(), writer.progress());
         MaskExport export = new MaskExport(store, FrameNames.stored(store));
@@ -187,16 +189,15 @@ public final class Revision {
         List<String> whole = new ArrayList<>();
         List<String> partial = new ArrayList<>();
         for (VideoResult video : videos) {
-            VideoResult corrected =
-                    checked.apply(video, facts.config().pipeline().matching());
             Optional<VideoResult> published = earlier.published(video)
                     .filter(one -> written.count(video.info())
                                     == video.info().labelled().count()
                             && store.present(one.tracks()).isPresent());
             if (published.isEmpty()) {
-                export.process(corrected, folder, frames -> {});
+                export.process(video, folder, frames -> {});
                 whole.add(video.videoId());
-            } else if (export.processChanges(corrected, published.get(), folder, frames -> {}) > 0) {
+            } else if (!video.tracks().equals(published.get().tracks())
+                    && export.processChanges(video, published.get(), folder, frames -> {}) > 0) {
                 partial.add(video.videoId());
             }
         }

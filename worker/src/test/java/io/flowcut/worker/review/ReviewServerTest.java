@@ -43,6 +43,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,9 +112,54 @@ class ReviewServerTest {
         assertThat(out.resolve("report.html")).content().contains("shown in grey: " + FIRST);
     }
 
+    /** Saves a file of corrections after a commit has listed them, and before it applies them. */
+    private void commitWhileSaving(Path file, byte[] content, Set<String> removed) {
+        FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
+        AtomicInteger opened = new AtomicInteger();
+        FileSystem saving = (FileSystem) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {FileSystem.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("open")
+                            && arguments[0].equals(Location.of(file))
+                            && opened.incrementAndGet() == 2) {
+                        Files.write(file, content);
+                    }
+                    return method.invoke(DiskFiles.FAST, arguments);
+                });
+        try (Storage storage = new Storage(
+                        Output.store(config.storage(), out.toString()), StorageListener.NONE, files -> saving);
+                OutputWriter writer = new Output(config, out.toString(), storage).write(Duration.ZERO)) {
+            Revision revision = new Revision(writer);
+            if (!removed.isEmpty()) {
+                revision.remove(removed);
+            }
+            revision.commit();
+        }
+    }
+
+    @Test
+    void anEditThatIsSavedWhileAnotherVideoIsRemovedReachesThePngs() throws Exception {
+        try (Reviewed review = new Reviewed(out.toString())) {
+            review.edit(new Edit.Accept(), FIRST, 1);
+        }
+        Path file = out.resolve(OutputNames.CHECKED).resolve(FIRST + ".json");
+        Path image = out.resolve("masks").resolve(FIRST).resolve("00000.png");
+        byte[] before = Files.readAllBytes(file);
+        try (Reviewed review = new Reviewed(out.toString())) {
+            review.edit(new Edit.Delete(), FIRST, 2);
+        }
+        byte[] deleted = Files.readAllBytes(file);
+        byte[] withoutTheTrack = Files.readAllBytes(image);
+        Files.write(file, before);
+        commitWhileSaving(file, before, Set.of());
+        assertThat(Files.readAllBytes(image)).isNotEqualTo(withoutTheTrack);
+
+        commitWhileSaving(file, deleted, Set.of(SECOND));
+
+        assertThat(image).hasBinaryContent(withoutTheTrack);
+    }
+
     @Test
     void aNameThatIsGivenWhileTheLabelsAreWrittenIsInThemAndInEveryExport() throws Exception {
-        FlowCutConfig config = new ConfigLoader(Map.of()).load(Optional.empty(), List.of());
         try (Reviewed review = new Reviewed(out.toString())) {
             review.edit(new Edit.Accept(), FIRST, 1);
         }
@@ -124,22 +170,7 @@ class ReviewServerTest {
         }
         byte[] named = Files.readAllBytes(file);
         Files.write(file, before);
-        // The name is saved after the commit has listed the corrections, and before it applies them.
-        AtomicInteger opened = new AtomicInteger();
-        FileSystem saving = (FileSystem) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {FileSystem.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("open")
-                            && arguments[0].equals(Location.of(file))
-                            && opened.incrementAndGet() == 2) {
-                        Files.write(file, named);
-                    }
-                    return method.invoke(DiskFiles.FAST, arguments);
-                });
-        try (Storage storage = new Storage(
-                        Output.store(config.storage(), out.toString()), StorageListener.NONE, files -> saving);
-                OutputWriter writer = new Output(config, out.toString(), storage).write(Duration.ZERO)) {
-            new Revision(writer).commit();
-        }
+        commitWhileSaving(file, named, Set.of());
 
         assertThat(Labels.read(out.resolve("annotations.json")))
                 .anyMatch(mask -> mask.name().equals("pilot") && mask.checked());
