@@ -12,6 +12,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.video.FrameChecksums;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.VideoIndex;
+import io.flowcut.activities.video.decode.CodecNotAllowed;
 import io.flowcut.activities.video.probe.ListedVideo;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
@@ -178,6 +179,9 @@ public final class ScannedVideo {
                             listed.video().frames(),
                             range,
                             progress.counting("frames scanned", range.size())));
+        } catch (CodecNotAllowed e) {
+            // This is no damage, and another setting allows the scan.
+            throw e;
         } catch (FlowCutException e) {
             FileSystem.rethrowUnlessOfFile(e);
             // A file that has changed is not damaged, and nothing may be stored under the key of its earlier content.

@@ -1,10 +1,12 @@
 package io.flowcut.activities.select;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageListener;
+import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
@@ -17,9 +19,11 @@ import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bytedeco.ffmpeg.global.avutil;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +98,25 @@ class ScannedVideoTest {
         assertThat(result.lostFrames()).isBetween(1, 500);
         assertThat(result.scan().between(0, 2)).isNotEmpty();
         assertThat(result.scan().between(8, 10)).isNotEmpty();
+    }
+
+    @Test
+    void aCodecThatIsNotAllowedIsNotStoredAsDamage() throws Exception {
+        Path file = TestVideo.rare(64, 48).write(folder.resolve("capture.avi"), 3);
+        Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+        try (Storage usual = allowing(Set.of());
+                Storage extended = allowing(Set.of("asv1"))) {
+            ScannedVideo allowed = open(extended, source(file.toString()));
+            ScannedVideo refused = open(usual, source(file.toString()));
+
+            assertThatThrownBy(() -> refused.scan(UNSHOWN)).hasMessageContaining("storage.extraCodecs=asv1");
+            assertThat(allowed.scan(UNSHOWN).lostFrames()).isZero();
+        }
+    }
+
+    private Storage allowing(Set<String> codecs) {
+        return new Storage(new StorageOptions(
+                folder.resolve("store").toString(), "", "", false, "", 0, folder.resolve("scratch"), 1 << 20, codecs));
     }
 
     @Test
