@@ -69,6 +69,14 @@ public final class ClassChoice {
                 .toList();
     }
 
+    /** Those of some classes that a class of the dataset takes, in one spelling. */
+    List<String> members(String joined, List<String> originals) {
+        return originals.stream()
+                .filter(original -> name(original).equals(Optional.of(joined)))
+                .map(DetectorClasses::plain)
+                .toList();
+    }
+
     /**
      * The classes of the dataset in the order of their numbers.
      *

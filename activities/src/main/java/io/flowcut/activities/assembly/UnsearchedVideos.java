@@ -11,12 +11,15 @@ import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.WriteRequest;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Keeps the videos out of a dataset that were not searched for all of its classes, since a model would learn their unlabelled objects as background. */
@@ -47,7 +50,6 @@ final class UnsearchedVideos {
                     : List.of(new SearchedClasses(selection.listedClasses(), List.copyOf(ids), /* uncertain= */ false));
             recorded.stream()
                     .filter(group -> !group.classes().isEmpty())
-                    .map(group -> new SearchedClasses(choice.names(group.classes()), group.videos(), group.uncertain()))
                     .forEach(group -> groups.put(selection, group.among(ids::contains)));
         }
         List<SearchedClasses> all = List.copyOf(groups.values());
@@ -61,7 +63,7 @@ final class UnsearchedVideos {
             Location labels = Location.of(selection.labels());
             boolean annotated = !selection.listedClasses().isEmpty();
             // Annotated datasets, such as one of cats and one of dogs, are often made to be joined.
-            group.gap(annotated ? ofOutputs : all)
+            gap(group, annotated ? ofOutputs : all, choice)
                     .ifPresentOrElse(
                             gap -> {
                                 if (!choice.isGiven()) {
@@ -74,7 +76,7 @@ final class UnsearchedVideos {
                                 warnings.add(labels + ": " + Markdown.count(ids.size(), "video") + " left out, since "
                                         + gap);
                             },
-                            () -> group.gap(all)
+                            () -> gap(group, all, choice)
                                     .ifPresent(gap -> warnings.add(labels + ": " + gap
                                             + ", so any such objects there are learned as background")));
         }
@@ -83,6 +85,30 @@ final class UnsearchedVideos {
                     "assembly.classes: no video was searched for all of these classes; choose fewer, or join some");
         }
         return warnings;
+    }
+
+    /** What the videos of a group were not searched for: a chosen class, or else a member of a joined one. */
+    static Optional<String> gap(SearchedClasses group, List<SearchedClasses> all, ClassChoice choice) {
+        UnaryOperator<SearchedClasses> chosen =
+                one -> new SearchedClasses(choice.names(one.classes()), one.videos(), one.uncertain());
+        return chosen.apply(group)
+                .gap(all.stream().map(chosen).toList())
+                .or(() -> choice.names(group.classes()).stream()
+                        .flatMap(name -> gapAmongMembers(name, group, all, choice).stream())
+                        .findFirst());
+    }
+
+    /** Members of a joined class may be synonyms, unless some videos were searched for both of them. */
+    private static Optional<String> gapAmongMembers(
+            String joined, SearchedClasses group, List<SearchedClasses> all, ClassChoice choice) {
+        UnaryOperator<SearchedClasses> members =
+                one -> new SearchedClasses(choice.members(joined, one.classes()), one.videos(), /* uncertain= */ false);
+        SearchedClasses own = members.apply(group);
+        return own.gap(all.stream()
+                .filter(other -> !other.uncertain())
+                .map(members)
+                .filter(other -> !Collections.disjoint(other.classes(), own.classes()))
+                .toList());
     }
 
     private static List<IndexedVideo> videos(Map<String, List<IndexedVideo>> index, SegmentSelection selection) {

@@ -57,7 +57,8 @@ public final class DetectorClasses {
         return (double) Spelling.distance(one, other) / Math.max(one.length(), other.length());
     }
 
-    private static String plain(String name) {
+    /** A name without regard to case and separators. */
+    public static String plain(String name) {
         return name.toLowerCase(Locale.ROOT).replaceAll("[\\s_-]+", " ").strip();
     }
 }
