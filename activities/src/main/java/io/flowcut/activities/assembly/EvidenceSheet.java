@@ -87,9 +87,8 @@ final class EvidenceSheet {
         IndexedVideo video = sample.video();
         VideoProber prober = new VideoProber(storage);
         try {
-            // With a range, the probe lists the other frames without decoding them.
             VideoSource start = new VideoSource(video.videoId(), video.uri(), Optional.empty())
-                    .with(FootageConfig.DEFAULT.between(0, 1));
+                    .with(FootageConfig.DEFAULT.forListing());
             VideoInfo info = prober.probe(prober.asLabelled(start, video.digest()));
             if (!info.digest().equals(video.digest())) {
                 throw FlowCutException.badInput(video.uri(), "not the video that was labelled");

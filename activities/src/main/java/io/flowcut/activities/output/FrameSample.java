@@ -86,8 +86,7 @@ public record FrameSample(byte[] levels) {
     }
 
     static VideoInfo listed(Storage storage, String uri, String digest, String fingerprint, StepProgress progress) {
-        // With a range, the probe lists the other frames without decoding them.
-        VideoSource source = new VideoSource("sample", uri, Optional.empty()).with(FootageConfig.DEFAULT.between(0, 1));
+        VideoSource source = new VideoSource("sample", uri, Optional.empty()).with(FootageConfig.DEFAULT.forListing());
         VideoProber prober = new VideoProber(storage);
         VideoInfo video = prober.probe(prober.asLabelled(source, digest), progress);
         if (!video.digest().equals(digest) && !FrameChecksums.areIn(fingerprint, video, storage.artifacts())) {

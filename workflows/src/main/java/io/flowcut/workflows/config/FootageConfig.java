@@ -206,6 +206,11 @@ public record FootageConfig(
         return Settings.with(this, Map.of("start", first + "f", "end", after + "f"));
     }
 
+    /** These settings for the first frame alone. A probe then lists the other frames without decoding them. */
+    public FootageConfig forListing() {
+        return between(0, 1);
+    }
+
     /** These settings at so many frames a second. */
     public FootageConfig at(double rate) {
         return Settings.with(this, Map.of("fps", rate));

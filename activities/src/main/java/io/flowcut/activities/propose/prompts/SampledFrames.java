@@ -80,9 +80,8 @@ record SampledFrames(
     static Optional<Sampling> find(
             Storage storage, VideoSource source, NavigableMap<Integer, LabelFile> images, StepProgress progress) {
         StepProgress compared = progress.tally("frames compared with the labelled images");
-        // With a range, the frames are listed and not decoded.
         VideoInfo info =
-                new VideoProber(storage).probe(source.with(source.settings().between(0, 1)), compared);
+                new VideoProber(storage).probe(source.with(source.settings().forListing()), compared);
         try (SpillFile spill = new SpillFile(storage.artifacts().spills());
                 FrameSource video = WorkingFrames.toReduce(info, storage, 4 * WIDTH)) {
             return new SampledFrames(images, video, info.frames(), spill, compared).find();

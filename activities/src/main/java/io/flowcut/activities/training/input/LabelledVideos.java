@@ -48,10 +48,10 @@ public record LabelledVideos(Storage storage) {
                 .orElseThrow(() -> changed(video));
     }
 
-    /** The whole video without a view. With a range, the probe lists the other frames without decoding them. */
+    /** The whole video without a view. */
     private VideoInfo listed(VideoSource source) {
         VideoInfo info =
-                new VideoProber(storage).probe(source.with(source.settings().between(0, 1)));
+                new VideoProber(storage).probe(source.with(source.settings().forListing()));
         return new VideoInfo(
                 source, info.digest(), info.frames(), info.width(), info.height(), info.index(), info.warnings());
     }

@@ -271,9 +271,8 @@ public record VideoProber(Storage storage, Clock clock) {
         if (!lost && !rewritten) {
             return labelled;
         }
-        // With a range, the probe lists the other frames without decoding them.
         FootageConfig start = Settings.with(
-                FootageConfig.DEFAULT.between(0, 1),
+                FootageConfig.DEFAULT.forListing(),
                 Map.of("toneMap", labelled.source().settings().toneMap()));
         VideoSource source =
                 new VideoSource(labelled.source().videoId(), labelled.source().uri(), Optional.empty()).with(start);
