@@ -214,6 +214,11 @@ public final class Tiff implements AutoCloseable {
         }
     }
 
+    /** The text that describes a page, given as for {@link #read}; empty where it has none. */
+    public String description(long place) {
+        return tags(place > 0 ? place : first()).description();
+    }
+
     Tags tags(long directory) {
         try (Page page = new Page(directory)) {
             return new Tags(new TIFFReader().read(page));

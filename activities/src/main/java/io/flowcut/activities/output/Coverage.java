@@ -10,6 +10,7 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,11 @@ public record Coverage(LabelledFrames frames, @Nullable Rle ignored) {
     /** The range of the frames that were labelled. */
     public FrameRange span() {
         return new FrameRange(frames.first(), frames.end());
+    }
+
+    /** The labelled frames within a range, ascending. */
+    public IntStream framesIn(FrameRange range) {
+        return frames.frames().filter(frame -> range.first() <= frame && frame < range.end());
     }
 
     /** What {@link #of} reads from the store. */

@@ -1,5 +1,8 @@
 package io.flowcut.activities.output;
 
+import com.twelvemonkeys.imageio.metadata.tiff.TIFF;
+import com.twelvemonkeys.imageio.metadata.tiff.TIFFEntry;
+import com.twelvemonkeys.imageio.plugins.tiff.TIFFImageMetadata;
 import com.twelvemonkeys.imageio.plugins.tiff.TIFFImageWriterSpi;
 import io.flowcut.activities.image.OmeSet;
 import io.flowcut.activities.image.Tiff;
@@ -13,6 +16,10 @@ import java.awt.image.Raster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import javax.imageio.IIOImage;
 import javax.imageio.ImageWriteParam;
 import javax.imageio.ImageWriter;
@@ -21,6 +28,9 @@ import javax.imageio.stream.MemoryCacheImageOutputStream;
 
 /** Label maps as the pages of a TIFF file, whose numbers are the labels. What is wrong with one throws a {@link FlowCutException} of type BadInput. */
 public final class LabelTiff {
+    /** The description of a page in a stack that leaves frames out. */
+    private static final Pattern FRAME = Pattern.compile("frame=(\\d{1,9})");
+
     private LabelTiff() {}
 
     /** The places of the frames of a file. */
@@ -35,6 +45,12 @@ public final class LabelTiff {
         return stack.frames(0, 0).values().stream()
                 .mapToLong(TiffStack.Page::place)
                 .toArray();
+    }
+
+    /** The frame that a page says it shows; empty in a stack that has all frames. */
+    public static OptionalInt statedFrame(Tiff tiff, long page) {
+        Matcher stated = FRAME.matcher(tiff.description(page));
+        return stated.matches() ? OptionalInt.of(Integer.parseInt(stated.group(1))) : OptionalInt.empty();
     }
 
     /** As in a PNG file, 8 bits with nothing but 0 and 255 are a mask of one object. */
@@ -55,6 +71,12 @@ public final class LabelTiff {
 
     /** Writes pages of 16 bits with Deflate; they are asked for one by one. */
     public static void write(List<LabelMap> pages, OutputStream to) throws IOException {
+        write(pages, IntStream.range(0, pages.size()).toArray(), to);
+    }
+
+    /** @param frames the frame of each page, ascending; the pages state them unless they count from 0 without a gap */
+    public static void write(List<LabelMap> pages, int[] frames, OutputStream to) throws IOException {
+        boolean stated = frames.length > 0 && frames[frames.length - 1] >= frames.length;
         ImageWriter writer = new TIFFImageWriterSpi().createWriterInstance(null);
         try (ImageOutputStream out = new MemoryCacheImageOutputStream(to)) {
             ImageWriteParam deflate = writer.getDefaultWriteParam();
@@ -62,13 +84,18 @@ public final class LabelTiff {
             deflate.setCompressionType("ZLib");
             writer.setOutput(out);
             writer.prepareWriteSequence(null);
-            for (LabelMap page : pages) {
+            for (int number = 0; number < frames.length; number++) {
+                LabelMap page = pages.get(number);
                 BufferedImage image = new BufferedImage(page.width(), page.height(), BufferedImage.TYPE_USHORT_GRAY);
                 short[] samples = ((DataBufferUShort) image.getRaster().getDataBuffer()).getData();
                 for (int i = 0; i < samples.length; i++) {
                     samples[i] = (short) page.label(i);
                 }
-                writer.writeToSequence(new IIOImage(image, null, null), deflate);
+                TIFFImageMetadata tags = stated
+                        ? new TIFFImageMetadata(
+                                List.of(new TIFFEntry(TIFF.TAG_IMAGE_DESCRIPTION, "frame=" + frames[number])))
+                        : null;
+                writer.writeToSequence(new IIOImage(image, null, tags), deflate);
             }
             writer.endWriteSequence();
         } finally {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
@@ -91,6 +92,21 @@ class ClipListTest extends CommandTest {
             assertThat(json("out/packed.json").at("/videos/1/framesBefore").asInt())
                     .isEqualTo(100);
         }
+        succeed("export", path("out"), "--format=ytvis", "--out", path("vis.json"));
+        assertThat(json("vis.json").at("/videos/1").toString())
+                .contains("\"length\":10,", "[\"cam_4-4.4/00100.jpg\"", "\"first_frame\":100,", "\"whole_length\":200")
+                .doesNotContain("labelled_frames");
+        assertThat(json("vis.json").findValues("areas")).isNotEmpty().allMatch(areas -> areas.size() == 10);
+        succeed("export", path("out"), "--format=tiff", "--out", path("stacks"));
+        assertThat(new MaskFolder(folder.resolve("stacks/cam_4-4.4.tif")).names())
+                .hasSize(10)
+                .startsWith("00100");
+        assertThat(err.toString()).doesNotContain("never labelled");
+        succeed("export", path("out"), "--format=tiff", "--every=3", "--out", path("fewer"));
+        MaskFolder fewer = new MaskFolder(folder.resolve("fewer/cam_4-4.4.tif"));
+        assertThat(fewer.names()).containsExactly("00100", "00103", "00106", "00109");
+        assertThat(fewer.read("00103").objects()).isNotEmpty();
+
         succeed("export", path("out"), "--format=cvat", "--video=cam_4-4.4", "--out", path("clip.zip"));
         succeed("import", path("clip.zip"), "--into", path("out"), "--approve");
         succeed("export", path("out"), "--format=table", "--out", path("positions.csv"));

@@ -217,6 +217,11 @@ public final class DatasetPart implements LabelledDataset {
     }
 
     @Override
+    public FrameRange listed(LabelledVideo video) {
+        return all.listed(originals.get(video.index()));
+    }
+
+    @Override
     public Coverage coverage(LabelledVideo video) {
         return Optional.ofNullable(sources.get(video.name()))
                 .filter(source -> source.frames() == video.frames())

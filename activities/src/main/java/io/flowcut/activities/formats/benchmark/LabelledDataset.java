@@ -103,6 +103,11 @@ public interface LabelledDataset {
     /** Names of a video's frames with their endings, relative to the folder of all videos. */
     List<String> frameNames(LabelledVideo video);
 
+    /** The frames that the dataset's own files list, which hold all masks of the video. They leave out the frames around a clip. */
+    default FrameRange listed(LabelledVideo video) {
+        return new FrameRange(0, video.frames());
+    }
+
     /** The frames and pixels that were looked at. */
     default Coverage coverage(LabelledVideo video) {
         return Coverage.all(video.frames());

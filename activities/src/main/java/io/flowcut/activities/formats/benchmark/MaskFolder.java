@@ -38,8 +38,10 @@ public final class MaskFolder {
         if (isStack(folder)) {
             try (Tiff tiff = tiff(folder)) {
                 for (long page : LabelTiff.frames(tiff, () -> {})) {
-                    pages.put(FrameSource.numbered(files.size()), page);
-                    files.put(FrameSource.numbered(files.size()), folder);
+                    String name = FrameSource.numbered(
+                            LabelTiff.statedFrame(tiff, page).orElse(files.size()));
+                    pages.put(name, page);
+                    files.put(name, folder);
                 }
             }
         } else {

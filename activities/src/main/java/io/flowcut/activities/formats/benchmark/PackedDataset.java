@@ -17,6 +17,7 @@ import io.flowcut.activities.output.packed.PackedManifest;
 import io.flowcut.activities.output.packed.TableReader;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.FrameRange;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.ListIterator;
@@ -88,6 +89,12 @@ public final class PackedDataset implements LabelledDataset {
     @Override
     public List<String> frameNames(LabelledVideo video) {
         return ComputedList.of(frames(video), FrameRow::file);
+    }
+
+    @Override
+    public FrameRange listed(LabelledVideo video) {
+        PackedManifest.Video stored = manifest.videos().get(video.index());
+        return new FrameRange(stored.framesBefore(), stored.frames() - stored.framesAfter());
     }
 
     @Override

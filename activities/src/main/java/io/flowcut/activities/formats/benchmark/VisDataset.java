@@ -12,6 +12,7 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.Bisection;
+import io.flowcut.workflows.video.FrameRange;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -129,6 +130,13 @@ final class VisDataset implements LabelledDataset {
                 parts.get(0).firstFrame() - start(video),
                 video.frames(),
                 number -> video.name() + "/" + number + ".jpg");
+    }
+
+    @Override
+    public FrameRange listed(LabelledVideo video) {
+        List<VisFile.Video> parts = entries.get(video.index());
+        int first = parts.get(0).firstFrame() - start(video);
+        return new FrameRange(first, first + length(parts));
     }
 
     @Override

@@ -208,11 +208,13 @@ public record Export(
         }
     }
 
-    /** For a format that lists every frame of a video. */
+    /** For a format that lists the same frames as the dataset, labelled or not. */
     void noteUnlabelledFrames(String remedy) {
         long frames = dataset.videos().stream()
-                .mapToLong(video ->
-                        video.frames() - dataset.coverage(video).frames().count())
+                .mapToLong(video -> dataset.listed(video).size()
+                        - dataset.coverage(video)
+                                .framesIn(dataset.listed(video))
+                                .count())
                 .sum();
         if (frames > 0) {
             notes.add(frames

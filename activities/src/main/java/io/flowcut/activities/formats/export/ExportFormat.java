@@ -69,7 +69,7 @@ public enum ExportFormat {
     public long write(Export export) {
         long objects = writer.applyAsLong(export);
 
-        if (unlabelled == Unlabelled.WARNS) {
+        if (unlabelled == Unlabelled.WARNS && export.every() == 1) {
             export.noteUnlabelledFrames("coco, yolo and davis leave them out");
         }
         if (consistsOfFrames()) {

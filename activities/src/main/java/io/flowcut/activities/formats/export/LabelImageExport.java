@@ -10,14 +10,15 @@ import io.flowcut.activities.output.LayeredMasks;
 import io.flowcut.activities.output.LayeredMasks.Layer;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The tracks of a video as TIFF images of 16 bits. Their ids are the labels, unless one is too large; masks overlap as {@link LayeredMasks} has it. */
 final class LabelImageExport {
@@ -52,22 +53,36 @@ final class LabelImageExport {
         return ++highest;
     }
 
-    /** A stack for each video, with a page for each of its frames. */
+    /** A stack for each video, with a page for each of its {@link #pages}. */
     static long writeStacks(Export export) {
         export.requireOwnNames(".tif");
-        ToIntFunction<LabelledVideo> pages = video -> (video.frames() - 1) / export.every() + 1;
-        long total =
-                export.dataset().videos().stream().mapToLong(pages::applyAsInt).sum();
+        long total = export.dataset().videos().stream()
+                .mapToLong(video -> pages(export, video).length)
+                .sum();
         AtomicLong done = new AtomicLong();
         return export.toFileForEachVideo(".tif", (video, folder, file) -> {
             LabelImageExport images = new LabelImageExport(export, video);
-            List<LabelMap> stack = new ComputedList<>(pages.applyAsInt(video), page -> {
+            int[] frames = pages(export, video);
+            List<LabelMap> stack = new ComputedList<>(frames.length, page -> {
                 export.progress().at(done.incrementAndGet(), total);
-                return images.masks.paint(page * export.every());
+                return images.masks.paint(frames[page]);
             });
-            folder.write(file, out -> LabelTiff.write(stack, out));
+            folder.write(file, out -> LabelTiff.write(stack, frames, out));
             return images.tracks.size();
         });
+    }
+
+    /** The frames of a stack: all that the dataset lists, or every so many of the labelled ones. */
+    private static int[] pages(Export export, LabelledVideo video) {
+        FrameRange listed = export.dataset().listed(video);
+        if (export.every() == 1) {
+            return IntStream.range(listed.first(), listed.end()).toArray();
+        }
+        int[] labelled = export.dataset().labelledFrames(video);
+        return IntStream.range(0, labelled.length)
+                .filter(i -> i % export.every() == 0)
+                .map(i -> labelled[i])
+                .toArray();
     }
 
     /** A result of the {@linkplain CellTracking Cell Tracking Challenge} for each video. */

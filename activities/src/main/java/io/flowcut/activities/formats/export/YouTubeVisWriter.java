@@ -170,11 +170,12 @@ public final class YouTubeVisWriter implements AutoCloseable {
             throws IOException {
         try (YouTubeVisWriter writer = new YouTubeVisWriter(json, Info.of(dataset), dataset.categories())) {
             for (LabelledVideo video : dataset.videos()) {
-                writer.video(video.width(), video.height(), files.apply(video), dataset.coverage(video));
+                writer.video(video, files.apply(video), dataset.listed(video), dataset.coverage(video));
             }
             for (LabelledVideo video : dataset.videos()) {
                 for (LabelledTrack track : dataset.eachTrack(video)) {
-                    writer.annotation(video.index() + 1L, video.frames(), video, track);
+                    FrameSize size = new FrameSize(video.width(), video.height());
+                    writer.annotation(video.index() + 1L, dataset.listed(video), size, track, null, null);
                 }
             }
             return writer.annotations;
@@ -183,24 +184,26 @@ public final class YouTubeVisWriter implements AutoCloseable {
 
     /** Appends a video; all come before the first annotation. Their ids count from 1. */
     public void video(int width, int height, List<String> fileNames) throws IOException {
-        video(width, height, fileNames, Coverage.all(fileNames.size()));
+        write(new Video(++videos, width, height, fileNames.size(), fileNames, null, null, null, null, null, null));
     }
 
-    private void video(int width, int height, List<String> fileNames, Coverage coverage) throws IOException {
-        int[] labelled = coverage.frames().count() == fileNames.size()
-                ? null
-                : coverage.frames().frames().toArray();
+    /** The labelled frames are counted from the first listed one, as all lists of the entry are. */
+    private void video(LabelledVideo video, List<String> fileNames, FrameRange listed, Coverage coverage)
+            throws IOException {
+        int[] labelled =
+                coverage.framesIn(listed).map(frame -> frame - listed.first()).toArray();
+        boolean clip = listed.size() < video.frames();
         write(new Video(
                 ++videos,
-                width,
-                height,
-                fileNames.size(),
-                fileNames,
+                video.width(),
+                video.height(),
+                listed.size(),
+                fileNames.subList(listed.first(), listed.end()),
                 null,
                 null,
-                null,
-                null,
-                labelled,
+                clip ? listed.first() : null,
+                clip ? video.frames() : null,
+                labelled.length < listed.size() ? labelled : null,
                 coverage.ignored()));
     }
 

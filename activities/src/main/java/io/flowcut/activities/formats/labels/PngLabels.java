@@ -209,7 +209,7 @@ final class PngLabels implements LabelReader {
                     hand(
                             file,
                             above + CellTracking.frame(stem) + ".tif",
-                            pages.length == 1 ? -1 : i,
+                            LabelTiff.statedFrame(tiff, pages[i]).orElse(pages.length == 1 ? -1 : i),
                             LabelTiff.read(tiff, pages[i]),
                             sink);
                 }
