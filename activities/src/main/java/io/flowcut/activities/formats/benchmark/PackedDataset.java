@@ -8,6 +8,7 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.method.Provenance;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.packed.FrameRow;
@@ -94,7 +95,14 @@ public final class PackedDataset implements LabelledDataset {
     @Override
     public FrameRange listed(LabelledVideo video) {
         PackedManifest.Video stored = manifest.videos().get(video.index());
-        return new FrameRange(stored.framesBefore(), stored.frames() - stored.framesAfter());
+        FrameRange rows = new FrameRange(stored.framesBefore(), stored.frames() - stored.framesAfter());
+        // A track that a person drew may reach beyond a clip.
+        return rows.size() == stored.frames()
+                ? rows
+                : masks.rows(video.index()).stream()
+                        .map(row ->
+                                new FrameRange(row.mask().frame(), row.mask().frame() + 1))
+                        .reduce(rows, FrameRanges::around);
     }
 
     @Override

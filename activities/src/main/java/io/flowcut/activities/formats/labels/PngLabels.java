@@ -51,6 +51,9 @@ final class PngLabels implements LabelReader {
     private final List<LabelFile> files;
     private boolean unidentified;
 
+    /** Whether the pages of a stack have stated their frames, which count from 0. */
+    private boolean stated;
+
     /** YouTube-VOS's meta.json, which gives the class of each object; a missing node without it. */
     private final JsonNode meta;
 
@@ -174,7 +177,9 @@ final class PngLabels implements LabelReader {
 
     @Override
     public OptionalInt firstFrame() {
-        return files.stream().allMatch(file -> sequence(file).isPresent()) ? OptionalInt.of(0) : OptionalInt.empty();
+        return stated || files.stream().allMatch(file -> sequence(file).isPresent())
+                ? OptionalInt.of(0)
+                : OptionalInt.empty();
     }
 
     private static Optional<String> sequence(LabelFile file) {
@@ -206,10 +211,12 @@ final class PngLabels implements LabelReader {
             try (Tiff tiff = tiff(file)) {
                 long[] pages = LabelTiff.frames(tiff, () -> {});
                 for (int i = 0; i < pages.length; i++) {
+                    OptionalInt frame = LabelTiff.statedFrame(tiff, pages[i]);
+                    stated |= frame.isPresent();
                     hand(
                             file,
                             above + CellTracking.frame(stem) + ".tif",
-                            LabelTiff.statedFrame(tiff, pages[i]).orElse(pages.length == 1 ? -1 : i),
+                            frame.orElse(pages.length == 1 ? -1 : i),
                             LabelTiff.read(tiff, pages[i]),
                             sink);
                 }
