@@ -77,6 +77,7 @@ class PlanCommandTest extends CommandTest {
                         "5",
                         "--end",
                         "1",
+                        "--set=storage.scratch=" + folder.resolve("scratch"),
                         "--out",
                         folder.resolve("out").toString()))
                 .as("%s", err)
