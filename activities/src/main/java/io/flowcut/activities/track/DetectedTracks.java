@@ -26,6 +26,9 @@ record DetectedTracks(TrackingRules rules, IntToDoubleFunction clock, MaskSpill 
     /** Frames that are further apart than so many steps say nothing about each other. */
     private static final double NEIGHBOURING = 1.25;
 
+    /** So many gaps in a shot say nothing about how its objects move. */
+    private static final int FEW_GAPS = 2;
+
     /** Consecutive masks to which the detector gave one class. */
     private record Run(String name, int from, int end, int confident, double steps) {}
 
@@ -110,6 +113,9 @@ record DetectedTracks(TrackingRules rules, IntToDoubleFunction clock, MaskSpill 
      */
     List<Fragment> withoutContradicted(List<Fragment> fragments, int frames) {
         List<Track> tracks = fragments.stream().map(Fragment::track).toList();
+        if (jumpAbout(tracks)) {
+            return fragments;
+        }
         Map<Integer, List<Track>> ending =
                 tracks.stream().collect(Collectors.groupingBy(one -> one.span().end()));
         Map<Integer, List<Track>> beginning =
@@ -132,6 +138,24 @@ record DetectedTracks(TrackingRules rules, IntToDoubleFunction clock, MaskSpill 
             }
         }
         return kept;
+    }
+
+    /**
+     * Whether most links of the tracks skip a key frame, as in a time-lapse. An object that is absent between two of its masks was then
+     * elsewhere and has not been missed, and no frame contradicts its neighbours.
+     */
+    static boolean jumpAbout(List<Track> tracks) {
+        int continued = 0;
+        int afterGaps = 0;
+        for (Track track : tracks) {
+            int previous = -1;
+            for (TrackMask mask : track.masks()) {
+                continued += previous >= 0 && mask.frame() == previous + 1 ? 1 : 0;
+                afterGaps += previous >= 0 && mask.frame() > previous + 1 ? 1 : 0;
+                previous = mask.frame();
+            }
+        }
+        return afterGaps > Math.max(continued, FEW_GAPS);
     }
 
     private boolean hasNeighbours(int frame, int frames) {

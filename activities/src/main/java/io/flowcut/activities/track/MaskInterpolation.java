@@ -77,6 +77,9 @@ public record MaskInterpolation(
      * @param motions is asked once for each frame of the shot, in order
      */
     public List<Track> process(List<Track> tracks, Supplier<Motion> motions, MaskSpill spill) {
+        if (rules.detections() && maxGap > 1 && DetectedTracks.jumpAbout(tracks)) {
+            return new MaskInterpolation(keys, partial, frames, 1, rules, clock).process(tracks, motions, spill);
+        }
         List<Filling> all = tracks.stream()
                 .map(track -> new Filling(track, spill.builder()))
                 .toList();
