@@ -139,7 +139,9 @@ public record HtmlReport(
                 VideoInfo info = video.info();
                 int[] keyFrames =
                         VideoIndex.of(info, store) instanceof VideoIndex.File file ? file.keyFrames() : new int[0];
-                List<Integer> images = VideoSection.spread(info.labelled(), keyFrames, imagesOfVideo);
+                int most = VideoSection.affordable(
+                        info.labelled(), keyFrames, (long) info.width() * info.height(), imagesOfVideo);
+                List<Integer> images = VideoSection.spread(info.labelled(), keyFrames, most);
                 List<Track> listed = VideoSection.listed(tracks.tracks(), images);
                 unlisted |= listed.size() < tracks.tracks().size();
                 Overview overview =

@@ -48,6 +48,11 @@ public final class VideoSection {
     /** Steps of time in which a report says where a track is seen; its timeline has no more pixels. */
     private static final int MOST_STEPS = 4000;
 
+    /** So many pixels take about three seconds to decode. */
+    private static final long COSTLY_PIXELS = 900_000_000;
+
+    private static final int FEWEST_IMAGES = 6;
+
     private final VideoResult video;
     private final List<Track> tracks;
     private final Map<Integer, String> classes = new HashMap<>();
@@ -101,6 +106,17 @@ public final class VideoSection {
                         .findFirst()
                         .orElse(start.applyAsInt(part)))
                 .toList();
+    }
+
+    /**
+     * The most images of a video. One that takes seconds to decode gets no more than it has key frames, since the others would decode all of it again.
+     *
+     * @param pixels of a frame
+     */
+    static int affordable(LabelledFrames labelled, int[] keyFrames, long pixels, int most) {
+        int keys = (int) IntStream.of(keyFrames).filter(labelled::contains).count();
+        boolean costly = pixels * (labelled.end() - labelled.first()) > COSTLY_PIXELS;
+        return costly && keys >= FEWEST_IMAGES ? Math.min(most, keys) : most;
     }
 
     /** The tracks that a report with these frames lists. */
