@@ -40,15 +40,14 @@ def load(device: str, classes: list[str]) -> Callable[[list[Any]], list[dict[str
     precision = torch.autocast(torch.device(device).type, torch.bfloat16, enabled=has_bfloat16(device))
 
     @torch.inference_mode()
-    @precision
     def encode(name: str) -> dict[str, Any]:
         tokens = processor(text=name, return_tensors="pt").to(device)
         return {"text_embeds": network.get_text_features(**tokens), "attention_mask": tokens.attention_mask}
 
-    prompts = [encode(name) for name in classes]
+    with precision:
+        prompts = [encode(name) for name in classes]
 
     @torch.inference_mode()
-    @precision
     def segment(image: Any) -> dict[str, Any]:
         # The network takes one class at a time, but the image is encoded only once.
         pixels = processor(images=image, return_tensors="pt").pixel_values.to(device, network.dtype)
@@ -66,4 +65,8 @@ def load(device: str, classes: list[str]) -> Callable[[list[Any]], list[dict[str
         boxes = [[0, 0, width, height]] * len(scores)
         return {"xyxy": boxes, "confidence": scores, "class_id": class_ids, "mask": Masks(logits, (height, width))}
 
-    return lambda images: [segment(image) for image in images]
+    def detect(images: list[Any]) -> list[dict[str, Any]]:
+        with precision:
+            return [segment(image) for image in images]
+
+    return detect

@@ -491,7 +491,7 @@ export class Player {
         selected: this.selected.has(video.tracks[position].id),
       }))
       .filter(({ track }) => !draft?.runs.length || track.id !== draft.replaces)
-      .sort((a, b) => Number(a.selected) - Number(b.selected) );
+      .sort((a, b) => Number(a.selected) - Number(b.selected));
     const line = Math.round(density);
     const opacity = this.#toggles.f.checked ? this.#opacity.valueAsNumber / 100 : 0;
     const others = this.selected.size || this.draft ? opacity / 2 : opacity;
