@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -458,12 +459,9 @@ class CombinedFeaturesTest {
                     continue;
                 }
                 labelled.addAll(masks);
-                assertThat(labelMap(png).objects())
-                        .as(name)
-                        .isEqualTo(masks.stream().collect(Collectors.toMap(Mask::track, Mask::pixels)));
-                assertThat(labelMap(davis).objects().values())
-                        .containsExactlyInAnyOrderElementsOf(
-                                masks.stream().map(Mask::pixels).toList());
+                Map<Integer, Rle> visible = visible(masks);
+                assertThat(labelMap(png).objects()).as(name).isEqualTo(visible);
+                assertThat(labelMap(davis).objects().values()).containsExactlyInAnyOrderElementsOf(visible.values());
                 Rle unseen = part.ignored().without(union(masks));
                 byte[] ids = labelMap(davis).labels();
                 unseen.forEachPixel(pixel -> assertThat(ids[pixel]).isEqualTo((byte) LabelMap.VOID));
@@ -480,6 +478,18 @@ class CombinedFeaturesTest {
         assertThat(coco(to.resolve("coco/annotations/instances_train.json")))
                 .containsExactlyInAnyOrderElementsOf(
                         labelled.stream().map(Mask::content).toList());
+    }
+
+    /** What an image with one id for each pixel shows of each track: the smaller mask is in front. */
+    private static Map<Integer, Rle> visible(List<Mask> masks) {
+        Comparator<Mask> frontFirst =
+                Comparator.comparingLong((Mask mask) -> mask.pixels().area()).thenComparing(Mask::track);
+        Map<Integer, Rle> visible = new HashMap<>();
+        for (Mask mask : masks.stream().sorted(frontFirst).toList()) {
+            visible.put(mask.track(), mask.pixels().without(List.copyOf(visible.values())));
+        }
+        visible.values().removeIf(pixels -> pixels.area() == 0);
+        return visible;
     }
 
     private static LabelMap labelMap(Path png) throws IOException {
