@@ -184,7 +184,7 @@ public final class TrackEdits {
     /** Makes one track of several, with the first one's number and the first class among them. Masks of one frame are united. */
     public void join(List<Integer> ids) {
         if (Set.copyOf(ids).size() != ids.size() || ids.size() < 2) {
-            throw badInput("join", "it takes two or more tracks of one video");
+            throw badInput("join", "select two or more tracks of one video");
         }
         NavigableMap<Integer, Rle> masks = new TreeMap<>();
         Map<Integer, Integer> layers = new HashMap<>();
@@ -204,7 +204,7 @@ public final class TrackEdits {
     public void split(int id, int frame) {
         NavigableMap<Integer, Rle> masks = masks(id);
         if (frame <= masks.firstKey() || frame > masks.lastKey()) {
-            throw badInput("track " + id, "it is not seen on both sides of this frame");
+            throw badInput("track " + id, "it must be visible both before and after this frame");
         }
         put(free(), masks.tailMap(frame, true), track(id).className(), layers(id), /* open= */ false, origins(id));
         reshape(id, masks.headMap(frame, false), layers(id), origins(id));
@@ -213,12 +213,12 @@ public final class TrackEdits {
     /** Gives each of two tracks the masks of the other from a frame on. The classes stay with the numbers. */
     public void swap(List<Integer> ids, int frame) {
         if (ids.size() != 2 || ids.get(0).equals(ids.get(1))) {
-            throw badInput("swap", "it takes two tracks of one video");
+            throw badInput("swap", "select two tracks of one video");
         }
         List<NavigableMap<Integer, Rle>> masks = ids.stream().map(this::masks).toList();
         if (masks.stream().allMatch(one -> one.firstKey() >= frame)
                 || masks.stream().allMatch(one -> one.lastKey() < frame)) {
-            throw badInput("swap", "the tracks are not seen on both sides of this frame");
+            throw badInput("swap", "the tracks must be visible both before and after this frame");
         }
         List<Map<Integer, Integer>> layers = ids.stream().map(this::layers).toList();
         Set<String> madeOf = origins(ids);

@@ -246,7 +246,8 @@ class TrackEditsTest {
     void whatCannotBeDoneNamesTheTrack() {
         TrackEdits edits = new TrackEdits(List.of(track(1, 0, 2, 5)), Corrections.NONE, List.of(), Finder.OTHER);
         assertThatThrownBy(() -> edits.accept(7)).hasMessage("track 7: there is none");
-        assertThatThrownBy(() -> edits.split(1, 2)).hasMessageContaining("track 1: it is not seen on both sides");
+        assertThatThrownBy(() -> edits.split(1, 2))
+                .hasMessageContaining("track 1: it must be visible both before and after");
         assertThatThrownBy(() -> edits.cut(1, 0, 2)).hasMessage("track 1: it has no mask in these frames");
         assertThatThrownBy(() -> edits.join(List.of(1, 1))).hasMessageContaining("two or more tracks");
     }

@@ -87,7 +87,7 @@ final class ClickTool implements AutoCloseable {
     Answer find(String id, VideoInfo video) {
         return Optional.ofNullable(answers.getIfPresent(id))
                 .filter(one -> one.video().digest().equals(video.digest()))
-                .orElseThrow(() -> new Conflict("The server has forgotten this mask. Click again."));
+                .orElseThrow(() -> new Conflict("This mask has expired. Click again."));
     }
 
     private SamSessions.OnVideo open(VideoInfo video) {

@@ -113,7 +113,8 @@ record Edit(Action action, List<Target> targets) {
                                     Markdown.count(track.masks().size(), "frame")))
                     .collect(Collectors.joining(", "));
             throw new Question(
-                    "An earlier version of FlowCut saved these corrections without what they were made of. Judging by their masks, restoring removes "
+                    "An earlier version of FlowCut saved these corrections without their original tracks. Based"
+                            + " on the masks, restoring removes "
                             + tracks + ", and brings back what FlowCut found in their place.");
         }
     }

@@ -40,11 +40,12 @@ final class Guard {
     /** Why a request is refused; empty when it is let in. */
     Optional<String> refusal(@Nullable String host, @Nullable String origin, String path) {
         if (host == null || !isOurs(host.toLowerCase(Locale.ROOT))) {
-            return Optional.of("This server does not answer to that host name. Behind a proxy, it needs --public-url.");
+            return Optional.of("This server does not accept that host name. Behind a proxy, it needs --public-url.");
         }
         String page = proxy.map(PublicUrl::origin).orElse("http://" + host);
         if (origin != null && !origin.equalsIgnoreCase(page)) {
-            return Optional.of("This server does not answer other pages. Behind a proxy, it needs --public-url.");
+            return Optional.of(
+                    "This server does not accept cross-origin requests. Behind a proxy, it needs --public-url.");
         }
         return below(path).isPresent()
                 ? Optional.empty()

@@ -50,7 +50,7 @@ record Marked(
     /** The range ends at the cuts around the frame. */
     static Marked of(Request request, OpenVideo video, int frame, List<String> classes) {
         if (frame < request.first() || frame >= request.end()) {
-            throw FlowCutException.badInput("the marked range", "it does not have the frame of the clicks");
+            throw FlowCutException.badInput("the marked range", "it does not include the frame that you clicked in");
         }
         List<TrackMask> marks = request.kind() == Kind.ADD ? List.of() : marks(video, request.track(), frame);
         if (request.kind() != Kind.ADD && marks.isEmpty()) {
@@ -116,7 +116,7 @@ record Marked(
             Optional<Integer> changed =
                     one.target(now).filter(id -> !pixels(before, id).equals(pixels(after, id)));
             if (changed.isPresent()) {
-                String work = one.kind == Kind.MEND ? "SAM is mending" : "SAM is taking an object out of";
+                String work = one.kind == Kind.MEND ? "SAM is fixing" : "SAM is separating an object from";
                 throw new Conflict("Nothing was saved: " + work + " track " + changed.get() + " of " + one.video
                         + ". Wait for that, or cancel it in the queue.");
             }

@@ -222,7 +222,8 @@ final class Publisher extends BackgroundTask {
                     publish(/* withReport= */ true);
                 }
             } catch (FolderInUse e) {
-                log.info("the run that is at work in the folder, or the next reader, writes the labels and the report");
+                log.info("the labels and the report will be written by the job that is using the folder, or by"
+                        + " the next command");
             }
         }
     }

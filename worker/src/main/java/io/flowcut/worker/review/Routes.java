@@ -191,7 +191,7 @@ final class Routes extends Handler.Abstract {
             }
         } catch (IOException | RuntimeException e) {
             String cause = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-            throw FlowCutException.badInput("the request is not one of the page", cause);
+            throw FlowCutException.badInput("the request is not valid", cause);
         }
     }
 }

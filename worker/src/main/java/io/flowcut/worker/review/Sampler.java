@@ -193,7 +193,7 @@ record Sampler(OpenLabels labels, Publisher publisher) {
 
     Shown judge(Verdict verdict) {
         if (verdict.faults() < -1 || verdict.faults() > (verdict.frame() ? 10_000 : 1)) {
-            throw FlowCutException.badInput("the verdict", verdict.faults() + " is not a number of faults");
+            throw FlowCutException.badInput("the verdict", verdict.faults() + " is not a valid number of errors");
         }
         return publisher.locked(() -> {
             Sample sample = labels.sample().orElseThrow(() -> new Conflict("The sample is gone. Draw a new one."));

@@ -211,7 +211,7 @@ final class Suspects {
                     .filter(one -> box.grown(NEARBY).meets(one.at(time)))
                     .min(Comparator.comparingDouble(one -> centre(one.at(time)).to(centre(box))));
             if (other.isEmpty()) {
-                found.add(switched(time, box, "may be another object from here on", 0.8, path));
+                found.add(switched(time, box, "may switch to another object here", 0.8, path));
                 return;
             }
             Path[] both = Stream.of(path, other.get())

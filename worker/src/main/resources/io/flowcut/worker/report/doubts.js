@@ -56,6 +56,8 @@ export function showDoubts({ videos, mostDoubtful }, jumps) {
   const folded = section.appendChild(element("details"));
   folded.append(element("summary", counted(videos - UNFOLDED_VIDEOS, "more video")), ...entries.slice(UNFOLDED_VIDEOS));
   if (videos > entries.length) {
-    folded.append(element("p", `These are the ${entries.length} most doubtful videos; run.json has all.`, "hint"));
+    folded.append(
+      element("p", `These are the ${entries.length} most doubtful videos. See run.json for all of them.`, "hint"),
+    );
   }
 }

@@ -112,9 +112,9 @@ async function showPaths(video, player) {
   if (figure.dataset.video !== video.id) return;
   canvas.getContext("2d")?.putImageData(image, 0, 0);
   find("#paths-hint").textContent = [
-    paths.length ? "A dot ends each path. Click one to play its track." : "No track in this video.",
-    step > 1 ? `The paths go through one frame in ${step.toLocaleString("en")}.` : "",
-    still ? "" : "The background changes, so these are paths in the image, on its middle frame.",
+    paths.length ? "A dot marks the end of each path. Click a path to play its track." : "No track in this video.",
+    step > 1 ? `The paths use one frame in ${step.toLocaleString("en")}.` : "",
+    still ? "" : "The background changes, so the paths are in image coordinates, drawn on the middle frame.",
   ].join(" ");
 }
 
@@ -183,7 +183,7 @@ function showObjectCounts(video, player) {
       ? `${counted(most, "object")} in every frame.`
       : `At most ${most} at once, and ${+mean.toFixed(1)} on average.`,
     timed ? "" : "The axis counts frames.",
-    counts.some((count) => count.least < count.most) ? "The band goes from the fewest to the most." : "",
+    counts.some((count) => count.least < count.most) ? "The band shows the minimum and maximum." : "",
   ].join(" ");
 }
 

@@ -73,7 +73,7 @@ const PLAYER = `
     <input id="opacity" type="range" min="5" max="100" value="40" aria-label="Opacity of the masks" title="Opacity of the masks">
     <label><input type="checkbox" id="outline" checked> outline (o)</label>
     <label><input type="checkbox" id="labels" checked> track ids (i)</label>
-    <button id="whole" title="Show the whole frame (0). Ctrl and the wheel, + and - zoom; dragging moves the image"></button>
+    <button id="whole" title="Show the whole frame (0). Zoom with Ctrl and the wheel, or + and -. Drag to pan"></button>
     <span id="facts" class="hint"></span>
   </div>
   <div id="tracks" class="tracks" aria-label="Tracks over time"></div>`;

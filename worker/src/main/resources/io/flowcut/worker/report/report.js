@@ -65,7 +65,7 @@ function showClasses() {
   const left = run.classes.leftOut;
   find("#classes p").textContent =
     `Named by ${run.classes.namedBy}.` +
-    (left ? ` ${count(left)} ${left === 1 ? "track was" : "tracks were"} none of the classes, and left out.` : "");
+    (left ? ` ${count(left)} ${left === 1 ? "track was" : "tracks were"} dropped for matching no class.` : "");
   for (const [name, tracks] of Object.entries(run.classes.tracks)) {
     const chip = find("#classes ul").appendChild(element("li", `${name} `));
     chip.append(element("b", count(tracks)));

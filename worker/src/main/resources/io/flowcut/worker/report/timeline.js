@@ -116,7 +116,7 @@ export class Timeline {
     name.append(swatch, `track ${track.id} · ${track.score.toFixed(2)}`, length);
     if (track.named?.score !== undefined) {
       const named = name.appendChild(element("b", ` ${track.named.name} ${track.named.score.toFixed(2)}`));
-      named.title = "the class, and how sure the model is of it";
+      named.title = "the class and its confidence";
     }
     if (track.checked) {
       const text = track.checked === "object" ? " ✓" : ` ✓ ${track.checked}`;

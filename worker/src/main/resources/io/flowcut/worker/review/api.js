@@ -27,7 +27,7 @@ export function address(name, query) {
  */
 async function send(url, options) {
   const response = await fetch(url, options).catch(() => {
-    throw new Refusal(0, "The server does not answer. Start flowcut review again, and open the new address.");
+    throw new Refusal(0, "The server is not responding. Start flowcut review again, and open the new address.");
   });
   if (!response.ok) throw new Refusal(response.status, await response.text());
   return response;

@@ -113,7 +113,7 @@ export class Arena extends EventTarget {
     if (reversed(step, this.#state)) {
       to.push(await this.#write(() => reversed(step, this.#state) ?? this.#state));
       from.pop();
-    } else if (await askToSkip("This change cannot be taken back", "A later edit has changed the same shapes.")) {
+    } else if (await askToSkip("This change cannot be undone", "A later edit has changed the same shapes.")) {
       from.pop();
     }
   }

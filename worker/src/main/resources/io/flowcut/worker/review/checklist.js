@@ -10,7 +10,7 @@ import { button, caption, setOptions } from "./controls.js";
 const GROUPS = new Map([
   ["Everything", ["doubt", "switch", "missed", "contact"]],
   ["Doubts", ["doubt"]],
-  ["Likely faults", ["switch", "missed"]],
+  ["Likely errors", ["switch", "missed"]],
   ["Contacts", ["contact"]],
 ]);
 
@@ -97,7 +97,7 @@ export class Checklist {
       row.onclick = () => this.#onVisit(suspect);
       return row;
     });
-    find("#suspects").replaceChildren(...(rows.length ? rows : [element("p", "Nothing stands out.", "hint")]));
+    find("#suspects").replaceChildren(...(rows.length ? rows : [element("p", "No problems found.", "hint")]));
     rows.find((row) => row.ariaPressed === "true")?.scrollIntoView({ block: "nearest" });
     const left = rows.filter((row) => !row.classList.contains("visited")).length;
     this.#buttons.previous.disabled = !this.#previous;

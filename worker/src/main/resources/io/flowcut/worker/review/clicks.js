@@ -114,7 +114,11 @@ export class ClickTool {
     if (!card) this.#player.selected.clear();
     const prompt = this.#empty(video, kind === "MEND" ? track : 0);
     this.#work = { kind, card, prompt, earlier: [], answer: { id: "", runs: [], rough: false }, cancelled: false };
-    const titles = { ADD: "Add an object", MEND: `Mend track ${track}`, TAKE: `Take an object out of track ${track}` };
+    const titles = {
+      ADD: "Add an object",
+      MEND: `Fix the mask of track ${track}`,
+      TAKE: `Separate an object from track ${track}`,
+    };
     find("#click-title").textContent = titles[kind];
     this.#change(() => prompt);
   }
@@ -219,7 +223,7 @@ export class ClickTool {
     const { kind, card, prompt } = work;
     const range = rangeAround(prompt.frame, kind);
     if (prompt.frame < range.first || prompt.frame >= range.end) {
-      return report("The marked range does not have the frame of the clicks.");
+      return report("The frame that you clicked in is outside the marked range.");
     }
     const name = this.isAdding ? this.#name : "";
     this.#work = undefined;
@@ -251,8 +255,10 @@ export class ClickTool {
       const through = kind === "MEND" ? "Propagate from here on" : "Propagate in the shot";
       caption(propagate, player.range ? "Propagate in the range" : through);
       find("#new-class").hidden = !this.isAdding || !store.state?.changes.keys.some(Boolean);
-      find("#new-class").textContent = this.#name ? `Its class is “${this.#name}”.` : "A number key gives it a class.";
-      const waiting = isEmpty(prompt) ? "SAM is looking at the frame…" : "SAM is drawing the mask…";
+      find("#new-class").textContent = this.#name
+        ? `Its class is “${this.#name}”.`
+        : "Press a number key to set its class.";
+      const waiting = isEmpty(prompt) ? "SAM is encoding the frame…" : "SAM is drawing the mask…";
       const found = runs.length || isEmpty(prompt) ? "" : "SAM sees no object there.";
       find("#click-state").textContent = asking ? waiting : found;
     }

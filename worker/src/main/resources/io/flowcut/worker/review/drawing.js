@@ -24,8 +24,12 @@ import { choose, fillIn } from "./questions.js";
 /** @type {Record<Kind, {noun: string, colour: string, use: string}>} */
 const KINDS = {
   scale: { noun: "scale", colour: "#ffd60a", use: "Drag along something whose length you know." },
-  zones: { noun: "zone", colour: "#28dcff", use: "The tables get the time in a zone, and the visits." },
-  lines: { noun: "line", colour: "#ff7ad9", use: "Drag a line. The tables get its crossings in each direction." },
+  zones: {
+    noun: "zone",
+    colour: "#28dcff",
+    use: "The tables report the time spent in each zone and the number of visits.",
+  },
+  lines: { noun: "line", colour: "#ff7ad9", use: "Drag a line. The tables count its crossings in each direction." },
   regions: { noun: "region", colour: "#ffffff", use: "A region is one well, tube or cage; draw the top left one." },
 };
 
@@ -278,9 +282,9 @@ export class Drawing {
 
   async #changeScope() {
     const own = this.#scope.value === "own";
-    const text = "What was drawn for this video alone is removed. Undo brings it back.";
-    const choices = { "": "Keep its own", common: "Use that of all videos" };
-    if (own || (await choose("Give up this video's own arena?", text, choices))) await this.#arena.setOwn(own);
+    const text = "This removes the shapes drawn for this video. Undo restores them.";
+    const choices = { "": "Keep it", common: "Use the shared arena" };
+    if (own || (await choose("Discard this video's own arena?", text, choices))) await this.#arena.setOwn(own);
     this.#show();
   }
 
@@ -300,7 +304,7 @@ export class Drawing {
     find("#draw-hint").textContent = this.#hint;
     Object.assign(find("#other-size"), {
       hidden: !otherSize,
-      textContent: `The arena was drawn on frames of ${otherSize} pixels. What you draw here is for this video alone.`,
+      textContent: `The arena was drawn on frames of ${otherSize} pixels. What you draw here applies only to this video.`,
     });
     this.#scope.value = own ? "own" : "all";
     this.#shape.disabled = this.#drawn === "line";

@@ -482,8 +482,8 @@ export class Editor {
     const empty = all.filter((frame) => !seen.has(frame)).length;
     if (frames.already || !empty || all.length === 1) return this.#complete(frames);
     const choice = await choose(
-      `Is there nothing to find in ${counted(empty, "frame")}?`,
-      `${empty} of these ${all.length} frames ${empty === 1 ? "has" : "have"} no mask. Once they are complete, training and exports take all that is in them for background.`,
+      `Mark ${counted(empty, "frame")} as empty?`,
+      `${empty} of these ${all.length} frames ${empty === 1 ? "has" : "have"} no mask. If you mark them as complete, training and exports treat everything in them as background.`,
       { "": "Cancel", one: "Mark this frame only", all: `Mark all ${all.length} frames` },
     );
     if (choice)
@@ -506,7 +506,7 @@ export class Editor {
     const { range } = this.#player;
     const [track] = this.targets();
     if (!range) return;
-    const text = `Cut ${framesText(range)} off track ${track.id}`;
+    const text = `Removed ${framesText(range)} from track ${track.id}`;
     if (await store.edit({ kind: "cut", ...range }, [track], text)) this.#player.range = undefined;
     this.#changed();
   }

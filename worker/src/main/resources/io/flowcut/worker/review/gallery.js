@@ -18,7 +18,7 @@ const ORDERS = new Map([
   ["dropped", ["dropped first", "dropped last"]],
   ["score", ["lowest first", "highest first"]],
   ["size", ["smallest first", "largest first"]],
-  ["similarity", ["most alike first", "least alike first"]],
+  ["similarity", ["most similar first", "least similar first"]],
 ]);
 
 export class Gallery {
@@ -250,7 +250,7 @@ export class Gallery {
     const comparing = this.#sort.value === "similarity" && this.#similar.missing;
     find("#shown").textContent =
       counted(this.#shown.length, "track") +
-      (comparing ? `, ${this.#similar.missing} still to be compared` : " · click selects, double-click plays");
+      (comparing ? `, ${this.#similar.missing} still to be compared` : " · click to select, double-click to play");
     this.#draw();
   }
 

@@ -21,7 +21,7 @@ export class Learning {
       this.#visited.add(first.key);
       this.#close();
       onShow(first.video, first.frame);
-      tell(first.breaks ? `${counted(first.breaks, "track")} may lack a mask here.` : "The model is unsure here.");
+      tell(first.breaks ? `${counted(first.breaks, "track")} may lack a mask here.` : "The model is uncertain here.");
     };
     this.#buttons = {
       learn: button("#learn", () => store.learn(true)),
@@ -71,7 +71,7 @@ export class Learning {
     learn.disabled = close.hidden = running;
     offer.hidden = state !== "DONE" || !left;
     next.disabled = !left || running;
-    if (next.value !== String(left)) caption(next, `Least sure frame${left ? `, ${left} left` : ""}`);
+    if (next.value !== String(left)) caption(next, `Uncertain frame${left ? `, ${left} left` : ""}`);
     next.value = String(left);
   }
 }

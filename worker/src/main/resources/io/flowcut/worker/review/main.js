@@ -115,11 +115,11 @@ async function restore(selected) {
   const tracks = selected.filter((track) => track.checked);
   const video = selected[0]?.video ?? view.video;
   if (!video) return tell("Choose a track or a video first.");
-  const text = "Restored tracks are as FlowCut found them, and so are those that they were joined or swapped with.";
-  const choice = await choose("Take back which corrections?", text, {
+  const text = "This resets the tracks, and any tracks merged or swapped with them, to FlowCut's original result.";
+  const choice = await choose("Revert which corrections?", text, {
     "": "None",
     deleted: `The deletions in ${video}`,
-    ...(tracks.length ? { selected: `Those of ${counted(tracks.length, "selected track")}` } : {}),
+    ...(tracks.length ? { selected: `The corrections of ${counted(tracks.length, "selected track")}` } : {}),
   });
   if (choice === "selected") await edit({ kind: "restore" }, tracks, "Restored");
   if (choice === "deleted") await store.edit({ kind: "restore" }, [], "Restored the deleted tracks", video);
@@ -136,10 +136,10 @@ async function joinTracks(tracks) {
     );
   const together = Math.max(...tracks.flatMap((one, i) => tracks.slice(0, i).map((other) => common(one, other))));
   if (together > BRIEFLY_TOGETHER) {
-    const text = `They are seen at the same time, in up to ${together} frames. Joining unites their masks there.`;
-    if (!(await choose("Are these tracks one object?", text, { "": "Keep them apart", join: "Join them" }))) return;
+    const text = `They appear together in up to ${together} frames. Merging combines their masks in those frames.`;
+    if (!(await choose("Are these tracks one object?", text, { "": "Keep them apart", join: "Merge them" }))) return;
   }
-  await edit({ kind: "join" }, tracks, "Joined");
+  await edit({ kind: "join" }, tracks, "Merged");
 }
 
 /**
@@ -147,7 +147,8 @@ async function joinTracks(tracks) {
  * @param {string} given
  */
 async function name(tracks, given) {
-  if (await edit({ kind: "name", name: given }, tracks, "Named", ` “${given}”`)) await offer.after(tracks);
+  if (await edit({ kind: "name", name: given }, tracks, "Set the class of", ` to “${given}”`))
+    await offer.after(tracks);
 }
 
 /** @param {Card} track */
@@ -264,7 +265,7 @@ store.addEventListener("status", showStatus);
 store.addEventListener("saved", (event) => {
   const job = /** @type {CustomEvent<Job>} */ (event).detail;
   const selected = view === editor && editor.selectSaved(job);
-  tell(outcome(job) + (selected ? ". It is selected, and N names it." : ` of ${job.video}`));
+  tell(outcome(job) + (selected ? ". It is selected; press N to set its class." : ` of ${job.video}`));
 });
 addEventListener("pagehide", () =>
   sessionStorage.setItem(location.pathname, view === editor ? JSON.stringify(editor.place) : ""),

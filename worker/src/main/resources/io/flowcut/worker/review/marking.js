@@ -72,7 +72,7 @@ export class Marking {
   }
 
   #showClass() {
-    caption(find("#mark-class"), this.#name ? `Class of new objects: ${this.#name}` : "Give new objects a class…");
+    caption(find("#mark-class"), this.#name ? `Class of new objects: ${this.#name}` : "Set the class of new objects…");
   }
 
   /**
@@ -133,7 +133,7 @@ export class Marking {
           `The mask covers ${Math.ceil(100 * share)}% of the frame. If the click has missed a small object, drag a box around it.`,
           { "": "Discard it", add: "Keep it as an object" },
         )
-      : choose(`Is this track ${overlaps} again?`, `The new mask lies on that of track ${overlaps}.`, {
+      : choose(`Is this the same object as track ${overlaps}?`, `The new mask overlaps track ${overlaps}.`, {
           "": "Discard it",
           replace: `Replace the mask of track ${overlaps}`,
           add: "Add another object",

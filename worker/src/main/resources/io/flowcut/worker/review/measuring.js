@@ -40,14 +40,14 @@ export class Measuring {
     find("#player").append(this.#table);
     this.#paths.onchange = () => player.redraw();
     const rate = button("#frame-rate", async () => {
-      const field = { label: "Frames a second", value: this.arena.frameRate, required: false };
+      const field = { label: "Frames per second", value: this.arena.frameRate, required: false };
       const hint =
-        "For example 30, 29.97, or 1/60 for a frame each minute. Leave it empty to use the video's own times.";
+        "For example 30, 29.97, or 1/60 for one frame per minute. Leave it empty to use the video's timestamps.";
       const values = await fillIn("At which rate was this recorded?", [field], hint);
       if (values) await this.arena.setFrameRate(values[0]);
     });
     this.arena.addEventListener("change", () => {
-      caption(rate, `Frame rate: ${this.arena.frameRate || "that of the video"}`);
+      caption(rate, `Frame rate: ${this.arena.frameRate || "from the video"}`);
       void this.#measure();
     });
     store.addEventListener("polled", () => this.isOn && this.arena.refresh());
@@ -122,7 +122,7 @@ export class Measuring {
       const row = body.insertRow();
       row.append(...columns.map((i) => element("td", rounded(cells[i]))));
       row.cells[0].style.borderLeftColor = rgb(colour(track));
-      row.title = "Click to show this track's path alone";
+      row.title = "Click to show only this track's path";
       row.ariaSelected = String(this.#player.selected.has(track));
       row.onclick = () => {
         const alone = !this.#player.selected.has(track);

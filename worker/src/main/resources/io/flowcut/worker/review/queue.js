@@ -73,7 +73,10 @@ export class Queue {
       title: "Stop here, and save the masks so far",
       onclick: () => store.stop(job, true),
     });
-    Object.assign(drop, { title: saved ? "Take it off this list" : "Cancel", onclick: () => store.stop(job, false) });
+    Object.assign(drop, {
+      title: saved ? "Remove it from this list" : "Cancel",
+      onclick: () => store.stop(job, false),
+    });
     Object.assign(progress, { hidden: job.state !== "RUNNING", max: job.total, value: job.done });
     const text = { WAITING: "waits", RUNNING: this.#progress(job), SAVED: "", FAILED: job.problem }[job.state];
     state.textContent = [job.video, text].filter(Boolean).join(" · ");

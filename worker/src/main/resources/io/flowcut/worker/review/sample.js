@@ -111,7 +111,7 @@ export class Sample {
       const stored = await get("sample", {});
       const verdicts = stored.sample?.verdicts;
       const choices = { "": "Keep the sample", draw: "Discard it" };
-      const text = `That discards ${counted(verdicts ?? 0, "verdict")} and the estimate.`;
+      const text = `That discards ${counted(verdicts ?? 0, "answer")} and the estimate.`;
       return !verdicts || (await choose("Draw a new sample?", text, choices)) ? post("draw", {}) : stored;
     });
   }
@@ -129,7 +129,7 @@ export class Sample {
     if (!part) return;
     const { item } = part;
     if (faults >= 0 && item && !this.#isShown(item)) {
-      tell("This is what the question is about. Please answer again.");
+      tell("The question is about the item that is now shown. Please answer again.");
       if (this.#video() === item.video && this.frame >= 0) this.#player.goTo(this.frame);
       else void this.#request(() => get("sample", {}));
       return;
@@ -145,7 +145,7 @@ export class Sample {
     void this.#request(async () => {
       let answer;
       const send = async () => void (answer = await post("judge", verdict));
-      await store.save("A verdict", send, { repeatable: false });
+      await store.save("An answer", send, { repeatable: false });
       void store.refresh();
       return answer ?? get("sample", {});
     });
@@ -214,10 +214,12 @@ export class Sample {
     );
     const card = part?.item && store.tracks.get(keyOf(part.item.video, part.item.number));
     const name = card && card.name !== "object" ? `one “${card.name}”` : "one object";
-    find("#track-question").textContent = `Does track ${part?.item?.number} show ${name}, with masks that fit?`;
+    find("#track-question").textContent = `Does track ${part?.item?.number} show ${name}, with accurate masks?`;
     const sentences = this.#shown?.estimate ?? [];
     find("#estimate").replaceChildren(
-      ...(sentences.length ? sentences : ["It comes with the first verdict."]).map((text) => element("p", text)),
+      ...(sentences.length ? sentences : ["The estimate appears after your first answer."]).map((text) =>
+        element("p", text),
+      ),
     );
     find("#sample-edited").hidden = !this.#shown?.edited || Boolean(part?.outdated);
     this.#onChange();

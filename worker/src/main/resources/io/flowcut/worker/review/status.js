@@ -16,7 +16,7 @@ function summary() {
   if (away) return ["Not connected", "away"];
   if (saving) return [saving === 1 ? "Saving…" : `Saving ${saving} edits…`, "busy"];
   if (queued) return [`Propagating ${counted(queued, "object")}…`, "busy"];
-  return state?.pending ? ["Saved; updating the labels…", "busy"] : ["All saved, and in the labels", ""];
+  return state?.pending ? ["Saved; updating the labels…", "busy"] : ["All saved; labels are up to date", ""];
 }
 
 export function showSaving() {

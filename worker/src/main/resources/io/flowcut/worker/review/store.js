@@ -69,14 +69,14 @@ export const isOpen = (job) => job.state === "WAITING" || job.state === "RUNNING
 
 /** @param {Pick<Job, "kind" | "track">} job */
 export const taskOf = ({ kind, track }) =>
-  ({ ADD: "New object", MEND: `Mend track ${track}`, TAKE: `Take out of track ${track}` })[kind];
+  ({ ADD: "New object", MEND: `Fix track ${track}`, TAKE: `Separate from track ${track}` })[kind];
 
 /** @param {Job} job one that is saved */
 export function outcome({ kind, track, saved, total }) {
-  if (kind === "MEND" && saved === track) return `Mended track ${saved}`;
+  if (kind === "MEND" && saved === track) return `Fixed track ${saved}`;
   if (kind === "ADD" && total === 1) return `Marked track ${saved}`;
   return kind === "TAKE"
-    ? `Took track ${saved} out of track ${track}`
+    ? `Separated track ${saved} from track ${track}`
     : `${kind === "ADD" ? "Added" : "Saved as"} track ${saved}`;
 }
 
@@ -267,7 +267,7 @@ class Store extends EventTarget {
    * @param {boolean} keep whether its masks so far are saved
    */
   stop({ id, video, step }, keep) {
-    return this.save(keep ? "Saved an object of the queue" : "Cancelled an object", async () => {
+    return this.save(keep ? "Saved a queued object" : "Cancelled an object", async () => {
       await this.#poll();
       const waited = this.waitingIn(video).some((job) => job.id === id);
       const complete = this.videos.get(video)?.complete ?? 0;
@@ -293,7 +293,7 @@ class Store extends EventTarget {
   }
 
   redo() {
-    return this.save("Redo", () => this.#revert(this.undone, this.done, "Done again"), { repeatable: false });
+    return this.save("Redo", () => this.#revert(this.undone, this.done, "Redone"), { repeatable: false });
   }
 
   /**

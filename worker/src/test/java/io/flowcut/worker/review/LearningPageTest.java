@@ -65,7 +65,7 @@ class LearningPageTest {
             manual.press("Learn");
             browser.await("#learning.FAILED", "has no corrections");
 
-            manual.press("Give new objects a class");
+            manual.press("Set the class of new objects");
             browser.type("nut", Keys.ENTER);
             markFrame(browser, review, FIRST, 0);
             List<Mask> drawn = Labels.read(annotations);
@@ -84,7 +84,7 @@ class LearningPageTest {
                     .contains(1, 2);
 
             // Each video has its turn.
-            manual.press("Least sure frame");
+            manual.press("Uncertain frame");
             if (!SECOND.equals(browser.run("return videos.value"))) {
                 browser.type("e");
             }
@@ -138,7 +138,7 @@ class LearningPageTest {
             }
         }
         objects.forEach(object -> browser.box(object.pixels()));
-        new Manual("learning.md", browser).press("That is all in this frame");
+        new Manual("learning.md", browser).press("Mark frame as complete");
         browser.await("#frame-complete[aria-pressed=true]", "");
         review.awaitLabels();
     }
@@ -154,7 +154,7 @@ class LearningPageTest {
                     () -> !review.state().get("learning").equals(before));
         }
         assertThat(review.state().at("/learning/text").asText()).startsWith("The model has labelled 2 videos");
-        browser.await("#learn-offer", "least sure");
+        browser.await("#learn-offer", "uncertain frames");
     }
 
     /** The panoptic quality in the frames that were never marked. */

@@ -88,7 +88,7 @@ class ReviewPageTest {
     }
 
     private static void awaitLabels() throws Exception {
-        browser.await("#status", "All saved, and in the labels");
+        browser.await("#status", "All saved; labels are up to date");
     }
 
     private static void play(String video, int track) throws Exception {
@@ -169,7 +169,7 @@ class ReviewPageTest {
 
             browser.click(tile(SECOND, 2));
             browser.type("s");
-            browser.await("#reverse", "most alike first");
+            browser.await("#reverse", "most similar first");
             assertThat(inOrder(".where").get(0)).isEqualTo("2 · " + SECOND);
 
             browser.choose("#video-filter", FIRST);
@@ -226,7 +226,7 @@ class ReviewPageTest {
         browser.type(Keys.ARROW_RIGHT);
         browser.await("#frame", "frame 1 of 0–5");
         assertThat(browser.texts(".track").get(0)).contains("5 frames ✓");
-        browser.await("#paths-hint", "A dot ends each path");
+        browser.await("#paths-hint", "A dot marks the end of each path");
         browser.awaitCount("#paths g", 2);
         browser.awaitCount("#objects .now", 1);
     }
@@ -338,7 +338,7 @@ class ReviewPageTest {
             // The page may not have seen this edit yet, which does not concern its tracks.
             review.edit(new Edit.Cut(0, 1), FIRST, 2);
             browser.type("1");
-            browser.await("#toast", "Named 2 tracks “zebra”");
+            browser.await("#toast", "Set the class of 2 tracks to “zebra”");
         }
         try (Reviewed review = open()) {
             browser.await("#quick button", "ant");
@@ -479,9 +479,9 @@ class ReviewPageTest {
             browser.await(".question", "Is this the background?");
             manual.press("Discard it");
             browser.box(Rle.full(14, 14).placed(10, 40, 160, 96));
-            browser.await(".question", "Is this track 1 again?");
+            browser.await(".question", "Is this the same object as track 1?");
             manual.press("Replace the mask");
-            browser.await("#toast", "Mended track 1");
+            browser.await("#toast", "Fixed track 1");
             assertThat(review.video("square").get("tracks")).hasSize(1);
             assertThat(review.video("square").get("complete")).isEmpty();
         }
@@ -791,7 +791,7 @@ window.fetch = async (url, options) => {
         try (Reviewed review = open()) {
             play(FIRST, 1);
             browser.type(Keys.ARROW_RIGHT, "s");
-            browser.await("#toast", "SAM is mending track 1");
+            browser.await("#toast", "SAM is fixing track 1");
             browser.type("k");
             browser.await("#complete", "Mark the video as incomplete");
             browser.await("#videos", "1 in the queue");
@@ -811,7 +811,7 @@ window.fetch = async (url, options) => {
             browser.await("dialog.question", "in up to 6 frames");
             browser.press("Keep them apart");
             browser.type("j");
-            browser.press("Join them");
+            browser.press("Merge them");
             browser.awaitCount(".tile", 3);
 
             browser.reload();
@@ -833,7 +833,7 @@ window.fetch = async (url, options) => {
             browser.awaitCount(".tile", 3);
             browser.click(tile(FIRST, 1));
             browser.click("#restore");
-            browser.press("Those of 1 selected track");
+            browser.press("The corrections of 1 selected track");
             browser.awaitCount(".tile", 4);
 
             review.edit(new Edit.Delete(), FIRST, 2);
@@ -853,7 +853,7 @@ window.fetch = async (url, options) => {
             browser.awaitCount(".tile", 2);
             browser.click(tile("clip", 1));
             browser.click("#restore");
-            browser.press("Those of 1 selected track");
+            browser.press("The corrections of 1 selected track");
             browser.await("dialog[open]", "restoring removes track 1 (object, 12 frames)");
             browser.press("Remove them");
             Reviewed.await(

@@ -100,7 +100,7 @@ class ReviewQueueTest {
                     review.send(new Edit.Delete(), review.target(SECOND, 1), review.target(FIRST, 1)));
             assertThat(refused).allSatisfy(response -> {
                 assertThat(response.statusCode()).isEqualTo(409);
-                assertThat(response.body()).contains("SAM is mending track 1 of " + FIRST);
+                assertThat(response.body()).contains("SAM is fixing track 1 of " + FIRST);
             });
             review.edit(new Edit.Name("car"), FIRST, 1);
             review.edit(new Edit.Split(2), FIRST, 2);
@@ -121,7 +121,7 @@ class ReviewQueueTest {
         Reviewed.leaveInQueue(out, "a", Marked.Kind.TAKE, 2, 0, 6, in(0, 1, CORNER));
         try (Reviewed review = serve()) {
             assertThat(review.send(new Edit.Split(3), review.target(FIRST, 2)).body())
-                    .contains("SAM is taking an object out of track 2");
+                    .contains("SAM is separating an object from track 2");
             stop(review, "a", false);
             review.edit(new Edit.Split(3), FIRST, 2);
         }

@@ -24,7 +24,7 @@ import org.openqa.selenium.Keys;
 /** The page in Chromium loses no edit, acts once on each gesture, and shows what is stored, whatever other tabs and jobs do. */
 @Tag("slow")
 class ReviewReliabilityPageTest {
-    private static final String SAVED = "All saved, and in the labels";
+    private static final String SAVED = "All saved; labels are up to date";
 
     private static Browser browser;
 
@@ -124,7 +124,7 @@ window.fetch = async (url, options) =>
         try (Reviewed review = open(1, 2)) {
             Path obstacle = Files.writeString(out.resolve(OutputNames.CHECKED), "a file in the place of the folder");
             name(FIRST, 1, "ant");
-            browser.await("#failures", "Named 1 track “ant”");
+            browser.await("#failures", "Set the class of 1 track to “ant”");
             Files.delete(obstacle);
             name(FIRST, 2, "bee");
             browser.await(".tile b", "bee");
@@ -218,7 +218,7 @@ window.fetch = async (url, options) =>
             review.edit(new Edit.Delete(), FIRST, 1, 2, 3);
             review.edit(new Edit.Delete(), SECOND, 1, 2);
 
-            browser.await("#sample-outdated", "Draw a new one");
+            browser.await("#sample-outdated", "Draw a new sample");
             assertThat(browser.texts("#right")).isEmpty();
             assertThat(review.judge(asked, false, 0).statusCode()).isEqualTo(409);
             assertThat(review.judge(asked, true, 0).statusCode()).isEqualTo(409);

@@ -72,7 +72,7 @@ class SuspectsTest {
     @Test
     void aLinkThatTheTrackerDoubtsIsOfferedWithoutANeighbourToo() {
         assertThat(suspects(doubtedInTheMiddle(track(1, RIGHTWARDS, frame -> true))))
-                .containsExactly("22: track 1 may be another object from here on");
+                .containsExactly("22: track 1 may switch to another object here");
     }
 
     @Test
