@@ -43,7 +43,6 @@ RUNS = {
     **{name: Run(name) for name in SETS},
     **{f"{name}-best": Run(name, "--preset best", (SAM,)) for name in SETS},
     **{f"{name}-tiled": Run(name, "--set instances.alwaysTiled=true", reuses=name) for name in ("davis17", "third")},
-    **{f"{name}-no-davis": Run(name, "--set features.model=no-davis") for name in SETS},
     "street-coarse": Run("street", "--set instances.coarseOnly=true", reuses="street"),
     **{
         f"davis17-score-{score}": Run("davis17", f"--set matching.minTrackScore={score}", reuses="davis17")

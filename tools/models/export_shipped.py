@@ -1,4 +1,4 @@
-"""Writes the networks of features.model=no-davis as model folders: an ONNX graph and its card."""
+"""Writes the shipped networks as model folders: an ONNX graph and its card."""
 
 import hashlib
 import io
@@ -18,7 +18,7 @@ from context import Context
 from dinov2 import PATCH, Dinov2
 from patch_head import PatchHead
 
-SHIPPED = Path(__file__).resolve().parents[2] / "activities/src/main/resources/model/open"
+SHIPPED = Path(__file__).resolve().parents[2] / "activities/src/main/resources/model"
 # The blocks of DINOv2 ViT-S/14 that are kept, and the numbers of a token.
 BLOCKS = 7
 WIDTH = 384
@@ -31,7 +31,7 @@ SCORE_POWER, SCORE_FACTOR = 1.5, 1.23
 FOOTAGE = "FlowCut's pseudo-labels of footage whose licences permit commercial use (FlowCut's NOTICE credits it)"
 
 FUSION = model_folder.About(
-    name="flowcut-open-fusion",
+    name="flowcut-fusion",
     kind="fusion",
     architecture="U-Net",
     source=f"trained on composites of {FOOTAGE}",
@@ -51,7 +51,7 @@ FUSION = model_folder.About(
 )
 OBJECTNESS = replace(
     FUSION,
-    name="flowcut-open-objectness",
+    name="flowcut-objectness",
     kind="features",
     architecture=f"DINOv2 ViT-S/14, {BLOCKS} blocks, with heads",
     source=f"facebook/dinov2-small, with heads that were trained on {FOOTAGE}",
@@ -64,9 +64,9 @@ OBJECTNESS = replace(
 )
 INSTANCES = replace(
     FUSION,
-    name="flowcut-open-instances",
+    name="flowcut-instances",
     kind="instances",
-    architecture="SOLOv2 head with boxes, on the tokens of flowcut-open-objectness",
+    architecture="SOLOv2 head with boxes, on the tokens of flowcut-objectness",
     inputs=["head_images", "head_tokens"],
     output="scores",
     multiple=16,

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes all networks of features.model=no-davis, from DINOv2 and the footage that sources.csv credits.
+"""Makes all shipped networks, from DINOv2 and the footage that sources.csv credits.
 
     tools/models/make_shipped.py VIDEOS DINOV2 OUT [--install]
 
@@ -7,7 +7,7 @@ VIDEOS is a folder with NAME.mp4 for each line of sources.csv. DINOV2 is model.s
 The first pseudo-labels come from motion alone, and no stage reads ground truth or the weights in the program.
 
 Each stage writes a folder of OUT, and a second call goes on at the first stage that has not finished. The networks
-end up in OUT/networks/model/open. Needs requirements.txt and a JDK. FLOWCUT names another program than ./flowcut.
+end up in OUT/networks/model. Needs requirements.txt and a JDK. FLOWCUT names another program than ./flowcut.
 """
 
 import argparse
@@ -45,7 +45,7 @@ CLASS_PATH = (
 )
 # The files of the program that hold weights.
 WEIGHTS = ("objectness/model.onnx", "fusion/model.onnx", "instances/model.onnx", "instances/model.safetensors")
-WITHOUT_TILES = ("features.model=no-davis", "instances.coarseOnly=true")
+WITHOUT_TILES = "instances.coarseOnly=true"
 # The training shows each image eight times, in batches of eight.
 INSTANCE_IMAGES = INSTANCE_STEPS = 3072
 
@@ -61,14 +61,14 @@ class Recipe:
         labels = self.labels("labels-1", [], "features.model=motion")
         heads = self.stage("heads-1", partial(self.train_heads, labels))
 
-        labels = self.labels("labels-2", [heads], *WITHOUT_TILES, "instances.without=fusion")
+        labels = self.labels("labels-2", [heads], WITHOUT_TILES, "instances.without=fusion")
         heads = self.stage("heads-2", partial(self.train_heads, labels))
 
         clips = self.stage("fusion-clips", partial(self.write_clips, labels, heads))
         cues = self.stage("fusion-cues", lambda out: self.java([heads], CUES_WRITER, clips / "images", out))
         fusion = self.stage("fusion", lambda out: export_shipped.export_fusion(train_fusion.train(clips, cues), out))
 
-        labels = self.labels("labels-3", [heads, fusion], *WITHOUT_TILES)
+        labels = self.labels("labels-3", [heads, fusion], WITHOUT_TILES)
         heads = self.stage("heads-3", partial(self.train_heads, labels))
 
         images = self.stage("crowds", partial(self.write_crowds, labels, heads))
@@ -78,7 +78,7 @@ class Recipe:
         heads = self.stage("last-heads", partial(self.finish_heads, labels, heads, instances))
 
         self.using([heads, fusion, instances])
-        return self.out / "networks/model/open"
+        return self.out / "networks/model"
 
     def stage(self, name: str, write: Callable[[Path], None], resumes: bool = False) -> Path:
         """Has a folder written, unless that was done before. Only FlowCut can resume a stage that it began."""
@@ -97,11 +97,11 @@ class Recipe:
         model = self.out / "networks/model"
         if model.exists():
             shutil.rmtree(model)
-        for file in (folder / name for folder in (model, model / "open") for name in WEIGHTS):
+        for file in (model / name for name in WEIGHTS):
             file.parent.mkdir(parents=True, exist_ok=True)
             file.touch()
         for card in (card for stage in stages for card in stage.glob("*/card.json")):
-            shutil.copytree(card.parent, model / "open" / card.parent.name, dirs_exist_ok=True)
+            shutil.copytree(card.parent, model / card.parent.name, dirs_exist_ok=True)
         # Java looks for a resource on this path before it looks in the program. Settings of the user must not count.
         inherited = {
             name: value

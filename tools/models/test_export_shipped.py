@@ -88,14 +88,12 @@ class ExportShipped(unittest.TestCase):
             Dinov2(self.dinov2, BLOCKS)
 
     def test_two_products_fit_into_16_bits_on_cpus_without_vnni(self):
-        for folder, count in ((SHIPPED.parent, 40), (SHIPPED, 4 * BLOCKS)):
-            with self.subTest(folder.name):
-                graph = onnx.load(folder / "objectness/model.onnx").graph
-                weights = {one.name: one for one in graph.initializer}
-                products = [node for node in graph.node if node.op_type == "MatMulInteger"]
-                self.assertEqual(count, len(products))
-                factors = [numpy_helper.to_array(weights[node.input[1]]).astype(int) for node in products]
-                self.assertLess(2 * 255 * max(np.abs(one).max() for one in factors), 2**15)
+        graph = onnx.load(SHIPPED / "objectness/model.onnx").graph
+        weights = {one.name: one for one in graph.initializer}
+        products = [node for node in graph.node if node.op_type == "MatMulInteger"]
+        self.assertEqual(4 * BLOCKS, len(products))
+        factors = [numpy_helper.to_array(weights[node.input[1]]).astype(int) for node in products]
+        self.assertLess(2 * 255 * max(np.abs(one).max() for one in factors), 2**15)
 
     def test_the_cards_that_ship_are_those_of_the_exporter(self):
         for name, about in (

@@ -154,9 +154,9 @@ class Stages(WithFolder):
             (self.folder / "stage/fusion" / name).write_text("new")
         environment = self.recipe().using([self.folder / "stage"])
         self.assertIn(f"-Xbootclasspath/a:{self.folder / 'networks'}", environment["JDK_JAVA_OPTIONS"])
-        shipped = [str(file.relative_to(SHIPPED.parent)) for file in SHIPPED.parent.rglob("model.*")]
+        shipped = [str(file.relative_to(SHIPPED)) for file in SHIPPED.rglob("model.*")]
         found = {name: (self.folder / "networks/model" / name).read_text() for name in shipped}
-        self.assertEqual(dict.fromkeys(shipped, "") | {"open/fusion/model.onnx": "new"}, found)
+        self.assertEqual(dict.fromkeys(shipped, "") | {"fusion/model.onnx": "new"}, found)
 
     def test_a_missing_shot_is_named_before_any_work(self):
         with self.assertRaisesRegex(SystemExit, r"^\S*airplane-dusk.mp4: no such file; \S*sources.csv says where"):

@@ -4,7 +4,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.flow.FlowEstimator;
-import io.flowcut.activities.models.store.ShippedSet;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Role;
@@ -49,9 +49,7 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
                     List.of());
         }
         List<ModelUse> shipped = config.method().usesObjectness()
-                ? List.of(
-                        ShippedSet.of(config).objectness().use(),
-                        ShippedSet.of(config).fusion().use())
+                ? List.of(ShippedModel.OBJECTNESS.use(), ShippedModel.FUSION.use())
                 : List.of();
         try (FlowEstimator estimator = planner.estimator(networks)) {
             String objectness = shipped.isEmpty() ? "" : shipped.get(0).sha256();

@@ -36,7 +36,6 @@ import io.flowcut.activities.models.solo.SoloHead;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.models.tokens.TokenNetwork;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.objects.Embedding;
@@ -135,7 +134,7 @@ public final class Benchmark {
 
     /** @param runtime has no network loaded; the caller closes it */
     public Result run(ShippedModel model, ModelRuntime runtime) {
-        return ShippedSet.of(model).instances() == model
+        return model == ShippedModel.INSTANCES
                 ? runHead(runtime.network(model), runtime)
                 : measure(runtime, Engines.ONNX_RUNTIME, () -> new Work(1, true, call(model, runtime)));
     }
@@ -242,9 +241,8 @@ public final class Benchmark {
     }
 
     private Supplier<float[]> call(ShippedModel model, ModelRuntime runtime) {
-        ShippedSet set = ShippedSet.of(model);
-        if (set.objectness() == model) {
-            ObjectnessNetwork backbone = new ObjectnessNetwork(runtime, set);
+        if (model == ShippedModel.OBJECTNESS) {
+            ObjectnessNetwork backbone = new ObjectnessNetwork(runtime);
             return () -> backbone.tokens(List.of(frame), ROWS, COLUMNS).values();
         }
         ImageTensor images = new ImageTensor(model.card().input());

@@ -5,7 +5,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ModelRuntime;
-import io.flowcut.activities.models.store.ShippedSet;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.function.IntToDoubleFunction;
@@ -18,17 +18,15 @@ public final class VideoScanner {
     /** The longer side, in pixels, at which the frames are to be opened. */
     public static final int SIDE = 320;
 
-    private static final ShippedSet NETWORKS = ShippedSet.OPEN;
-
     private final Appearances appearances;
 
     public VideoScanner(ModelRuntime runtime) {
-        appearances = new Appearances(new ObjectnessNetwork(runtime, NETWORKS));
+        appearances = new Appearances(new ObjectnessNetwork(runtime));
     }
 
     /** The identity of the method, to which the caller adds the video and the part. */
     public static StepKey key() {
-        return StepKey.of("scan", VERSION).input(NETWORKS.objectness().use().sha256());
+        return StepKey.of("scan", VERSION).input(ShippedModel.OBJECTNESS.use().sha256());
     }
 
     /**

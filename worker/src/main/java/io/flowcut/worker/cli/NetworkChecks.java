@@ -14,7 +14,6 @@ import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.activities.training.session.TrainingTrial;
@@ -84,10 +83,8 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
         Benchmark benchmark =
                 new Benchmark(config.pipeline().flow(), config.pipeline().features(), GpuMetrics::utilisation);
         Map<String, Supplier<String>> all = new LinkedHashMap<>();
-        for (ShippedSet set : ShippedSet.values()) {
-            for (ShippedModel model : set.models()) {
-                all.put(model.card().name(), () -> compare(runtime -> benchmark.run(model, runtime)));
-            }
+        for (ShippedModel model : ShippedModel.ALL) {
+            all.put(model.card().name(), () -> compare(runtime -> benchmark.run(model, runtime)));
         }
         Set<ModelCard.Kind> untested = EnumSet.of(
                 ModelCard.Kind.FLOW,

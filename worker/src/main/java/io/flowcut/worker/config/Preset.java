@@ -1,6 +1,5 @@
 package io.flowcut.worker.config;
 
-import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -125,13 +124,6 @@ public enum Preset {
             if (Integer.valueOf(0).equals(settings.get(RECIPE))) {
                 settings.putIfAbsent("training.steps", 3000);
                 settings.putIfAbsent("training.batch", 8);
-            }
-            if (FeaturesConfig.NO_DAVIS.equals(given.get("features.model"))) {
-                // The descriptors come from the default set, whose quantisation was calibrated on frames of DAVIS.
-                settings.put("network.look", false);
-                if (backbone.equals(NetworkConfig.DINOV2) && "".equals(given.getOrDefault("network.weights", ""))) {
-                    settings.put("network.open", true);
-                }
             }
             return settings;
         }

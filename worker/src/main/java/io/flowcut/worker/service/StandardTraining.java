@@ -50,7 +50,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
 
     @Override
     public ClipSource clips(String dataset, TrainingConfig config) {
-        return DatasetClips.open(dataset, config, storage, shipped.descriptors());
+        return DatasetClips.open(dataset, config, storage, shipped.objectness());
     }
 
     @Override
@@ -145,7 +145,8 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
     /** The worker's networks, but trained models run on the device of the training. */
     private Networks networks(ModelRuntime runtime) {
         TrainedModels trained =
-                new TrainedModels(runtime, Architectures.TRAINABLE, shipped.descriptors(), storage.files());
-        return new Networks(runtime, shipped.sets(), trained, shipped.python());
+                new TrainedModels(runtime, Architectures.TRAINABLE, shipped.objectness(), storage.files());
+        return new Networks(
+                runtime, shipped.objectness(), shipped.fusion(), shipped.instances(), trained, shipped.python());
     }
 }

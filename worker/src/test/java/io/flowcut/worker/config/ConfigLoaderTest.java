@@ -229,15 +229,11 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void withoutDavisTheDefaultModelIsBuiltOnTheOpenSetAndClustersAreRefused() {
-        String setting = "features.model=no-davis";
-        FlowCutConfig config = loader(Map.of()).load(Optional.empty(), List.of(setting));
+    void noDavisIsAnotherNameForTheDefault() {
+        FlowCutConfig config = loader(Map.of()).load(Optional.empty(), List.of("features.model=no-davis"));
 
-        assertThat(config.training().network().weights()).isEmpty();
-        assertThat(config.training().network().open()).isTrue();
-        assertThat(config.pipeline().method().choosesForEachShot()).isTrue();
-        assertThatThrownBy(() -> loader(Map.of()).load(Optional.empty(), List.of(setting, "classes.clusters=3")))
-                .hasMessageContaining("need a network that learned from DAVIS");
+        assertThat(config).isEqualTo(loader(Map.of()).load(Optional.empty(), List.of()));
+        assertThat(ConfigLoader.asRequest(config)).isEmpty();
     }
 
     @Test

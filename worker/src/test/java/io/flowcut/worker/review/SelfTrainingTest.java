@@ -101,7 +101,8 @@ class SelfTrainingTest {
             assertThat(read(s3, SelfTrainStage.TRAIN.folder() + "/model/model.json")
                             .get("initialWeights")
                             .asText())
-                    .contains("flowcut-instances", "DAVIS (CC BY-NC 4.0)");
+                    .contains("flowcut-instances")
+                    .doesNotContain("DAVIS");
             assertThat(result.dataset().val().videos()).isZero();
             assertThat(result.warnings()).noneMatch(warning -> warning.contains("validation"));
             assertThat(read(s3, "dataset/train.json").get("categories").findValuesAsText("name"))

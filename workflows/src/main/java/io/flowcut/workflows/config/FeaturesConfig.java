@@ -10,8 +10,7 @@ import io.flowcut.workflows.upgrade.Strict;
 public record FeaturesConfig(
         @Setting(
                 value = "how instances are found: flowcut = from motion over a whole shot and objectness;"
-                        + " motion = from motion alone; no-davis = as flowcut, but labels and trainings use no weights that learned from"
-                        + " DAVIS, whose terms are non-commercial; or normalised cuts of each frame on the features of"
+                        + " motion = from motion alone; no-davis = another name for flowcut; or normalised cuts of each frame on the features of"
                         + " a network: shipped-dinov2, a name in the model cache, or a model's folder",
                 form = Settings.Form.MODEL)
         String model,
@@ -34,8 +33,8 @@ public record FeaturesConfig(
     /** Objects are found by their motion alone. */
     public static final String MOTION = "motion";
 
-    /** Objects are found by their motion and objectness, with the networks that did not learn from DAVIS. */
-    public static final String NO_DAVIS = "no-davis";
+    /** Another name for {@link #FLOWCUT}, from releases whose default networks were trained on DAVIS. */
+    private static final String NO_DAVIS = "no-davis";
 
     /** Frames are cut by the features of the DINOv2 that ships with FlowCut. */
     public static final String SHIPPED = "shipped-dinov2";
@@ -44,18 +43,18 @@ public record FeaturesConfig(
 
     public static final FeaturesConfig DEFAULT = new FeaturesConfig(FLOWCUT, AUTO, /* flowImage= */ false);
 
-    /** Whether a network describes tokens. */
-    public boolean byNetwork() {
-        return !model.equals(MOTION) && !model.equals(FLOWCUT) && allowsDavis();
+    public FeaturesConfig {
+        model = NO_DAVIS.equals(model) ? FLOWCUT : model;
     }
 
-    public boolean allowsDavis() {
-        return !model.equals(NO_DAVIS);
+    /** Whether a network describes tokens. */
+    public boolean byNetwork() {
+        return !model.equals(MOTION) && !model.equals(FLOWCUT);
     }
 
     /** What outputs call the model, without the folder that it lies in. */
     public String name() {
-        return allowsDavis() ? model.substring(model.lastIndexOf('/') + 1) : FLOWCUT;
+        return model.substring(model.lastIndexOf('/') + 1);
     }
 
     /** Whether the size is the method's own. */

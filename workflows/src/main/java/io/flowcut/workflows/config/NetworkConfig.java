@@ -82,7 +82,7 @@ public record NetworkConfig(
         boolean published,
 
         @Setting(
-                "whether the model is built on the shipped networks that learned from open footage, as features.model=no-davis asks; their backbone is shorter and faster. It has no effect beside network.weights")
+                "has no effect, since all shipped networks are trained on open footage; earlier releases chose these networks with it")
         @Added
         boolean open)
         implements Strict {

@@ -59,10 +59,6 @@ public record PipelineConfig(
             throw FlowCutException.config(
                     "prompts.learn: --learn-from cannot be combined with a detector, fixed.camera=always or a network for features");
         }
-        if (!features.allowsDavis() && classes.enabled() && !classes.byText()) {
-            throw FlowCutException.config(
-                    "features.model=no-davis: classes by examples or clusters need a network that learned from DAVIS; give their names instead");
-        }
         boolean byModel = prediction.named() || detector.named() || prompts.learn();
         if (fixed.always() && (byModel || features.byNetwork())) {
             throw FlowCutException.config(

@@ -11,14 +11,13 @@ import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.models.store.ShippedSet;
 import java.util.List;
 
 /**
  * The objectness and the instance embedding of each patch of a frame. The network is the first blocks of DINOv2 ViT-S/14
  * (Oquab et al., 2024) with small heads that were self-trained on FlowCut's pseudo-labels. Thread-safe.
  */
-public record ObjectnessNetwork(Network<Graph> network, ShippedSet set) {
+public record ObjectnessNetwork(Network<Graph> network) {
     /**
      * Numbers of an instance embedding: a row, a column, two of no meaning, and how sharp it is. All parts of an object have the same
      * one, as far as the network can tell (Neven et al., Instance Segmentation by Jointly Optimizing Spatial Embeddings and Clustering
@@ -27,12 +26,11 @@ public record ObjectnessNetwork(Network<Graph> network, ShippedSet set) {
     public static final int EMBEDDING = 5;
 
     private static final ModelCard CARD = ShippedModel.OBJECTNESS.card();
-    /** The patches with which the heads were trained: along the longer side of a frame for the default set, and in a whole frame for the open one. */
-    private static final int LONGEST = 37;
 
+    /** The number of patches in the frames that the heads were trained on. */
     private static final int PATCHES = 640;
 
-    /** The open set enlarges a small frame only until a patch has so many of its pixels along a side. */
+    /** A small frame is enlarged only until a patch has so many of its pixels along a side. */
     private static final double FINEST = 9;
     /** What a number of a descriptor is multiplied by to become a byte; nearly all lie between -8 and 8. */
     private static final float LEVELS = 16;
@@ -48,11 +46,7 @@ public record ObjectnessNetwork(Network<Graph> network, ShippedSet set) {
     }
 
     public ObjectnessNetwork(ModelRuntime runtime) {
-        this(runtime, ShippedSet.DEFAULT);
-    }
-
-    public ObjectnessNetwork(ModelRuntime runtime, ShippedSet set) {
-        this(runtime.network(set.objectness()), set);
+        this(runtime.network(ShippedModel.OBJECTNESS));
     }
 
     /** The digest of the checkpoint that descriptors come from. Trained models record it, and work with any export of it. */
@@ -90,11 +84,8 @@ public record ObjectnessNetwork(Network<Graph> network, ShippedSet set) {
     }
 
     private int patches(int side, RgbImage frame) {
-        if (set == ShippedSet.OPEN) {
-            double patch = Math.max(FINEST, Math.sqrt((double) frame.width() * frame.height() / PATCHES));
-            return (int) Math.max(1, Math.round(side / patch));
-        }
-        return Math.max(1, Math.round((float) side * LONGEST / Math.max(frame.width(), frame.height())));
+        double patch = Math.max(FINEST, Math.sqrt((double) frame.width() * frame.height() / PATCHES));
+        return (int) Math.max(1, Math.round(side / patch));
     }
 
     /** The backbone's tokens (images, patches, numbers) of images that are divided into so many patches. */

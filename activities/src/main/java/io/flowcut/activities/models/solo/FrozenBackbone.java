@@ -11,7 +11,6 @@ import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.util.Arrays;
 import java.util.List;
@@ -24,8 +23,8 @@ public record FrozenBackbone(ModelCard card, String digest, Exporter exporter) {
         Value export(Value images, int rows, int columns);
     }
 
-    public static FrozenBackbone shipped(ShippedSet set) {
-        ShippedModel model = set.objectness();
+    public static FrozenBackbone shipped() {
+        ShippedModel model = ShippedModel.OBJECTNESS;
         Exporter exporter = (images, rows, columns) -> images.graph().include(model.read(), images);
         return new FrozenBackbone(model.card(), model.use().sha256(), exporter);
     }

@@ -11,7 +11,6 @@ import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Embedding;
@@ -28,6 +27,9 @@ public final class InstanceNetwork {
     /** The graph picks its instances from the patches, so it needs at least so many of them. */
     public static final int FEWEST_PATCHES = 100;
 
+    /** The ratio of height to width of the tallest patches that it was trained on. */
+    public static final double TALLEST_PATCH = 2;
+
     /** An instance with less objectness loses some of its score. The head alone takes shadows for objects. */
     private static final double FULL_OBJECTNESS = 0.5;
 
@@ -41,17 +43,7 @@ public final class InstanceNetwork {
 
     public InstanceNetwork(ModelRuntime runtime, ObjectnessNetwork backbone) {
         this.backbone = backbone;
-        head = runtime.network(backbone.set().instances());
-    }
-
-    /** The ratio of height to width up to which it has learned from patches. The default set knows square ones alone, and loses with others. */
-    public double tallestPatch() {
-        return backbone.set() == ShippedSet.OPEN ? 2 : 1;
-    }
-
-    /** How many patches it takes in the time that the default set needs for one. The open set has 7 blocks in place of 10. */
-    public double speed() {
-        return backbone.set() == ShippedSet.OPEN ? 1.375 : 1;
+        head = runtime.network(ShippedModel.INSTANCES);
     }
 
     /** The instances of an image that is divided into so many patches: disjoint masks of its size, each with its mean token as embedding. */

@@ -10,7 +10,6 @@ import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelFolder;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.models.store.TransformersConfig;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.EarlierModel;
@@ -41,7 +40,7 @@ public final class Solo implements Trainable {
         NetworkConfig first =
                 earlier.map(model -> model.description().network()).orElse(config.network());
         FrozenBackbone backbone = first.weights().isEmpty()
-                ? FrozenBackbone.shipped(ShippedSet.of(first))
+                ? FrozenBackbone.shipped()
                 : FrozenBackbone.of(folder(first.weights(), runtime.cache()), runtime.engines());
         return new SoloLearner(config, clips, backbone, earlier, runtime, storage.scratch());
     }

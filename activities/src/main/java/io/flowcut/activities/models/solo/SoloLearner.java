@@ -17,7 +17,7 @@ import io.flowcut.activities.models.layers.WeightsFile;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
-import io.flowcut.activities.models.store.ShippedSet;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.models.trained.Learner;
@@ -114,8 +114,7 @@ public final class SoloLearner implements Learner {
             Map<String, NDArray> arrays = head.arrays();
             arrays.keySet().removeIf(name -> name.startsWith(SoloHead.CLASSES));
             try (WorkFolder folder = new WorkFolder()) {
-                WeightsFile.load(
-                        ShippedSet.of(network).instances().extract(ModelDescription.WEIGHTS, folder.path()), arrays);
+                WeightsFile.load(ShippedModel.INSTANCES.extract(ModelDescription.WEIGHTS, folder.path()), arrays);
             }
         }
         return head;
@@ -130,9 +129,8 @@ public final class SoloLearner implements Learner {
         if (earlier.isPresent()) {
             return earlier.get().description().initialWeights();
         }
-        ShippedSet set = ShippedSet.of(network);
-        String ofBackbone = network.weights().isEmpty() ? set.objectness().provenance() : "";
-        return pretrained() ? ofBackbone + " " + set.instances().provenance() : ofBackbone;
+        String ofBackbone = network.weights().isEmpty() ? ShippedModel.OBJECTNESS.provenance() : "";
+        return pretrained() ? ofBackbone + " " + ShippedModel.INSTANCES.provenance() : ofBackbone;
     }
 
     private boolean startsTrained() {

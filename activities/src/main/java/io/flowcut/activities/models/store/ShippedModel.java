@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 
 /** A model folder inside the program: an ONNX graph and its card, as {@code tools/models/export_shipped.py} writes them. */
@@ -18,9 +19,7 @@ public final class ShippedModel {
     public static final ShippedModel FUSION = new ShippedModel("fusion");
     public static final ShippedModel INSTANCES = new ShippedModel("instances");
 
-    static final ShippedModel OPEN_OBJECTNESS = new ShippedModel("open/objectness");
-    static final ShippedModel OPEN_FUSION = new ShippedModel("open/fusion");
-    static final ShippedModel OPEN_INSTANCES = new ShippedModel("open/instances");
+    public static final List<ShippedModel> ALL = List.of(OBJECTNESS, FUSION, INSTANCES);
 
     private final String folder;
     private final ModelCard card;

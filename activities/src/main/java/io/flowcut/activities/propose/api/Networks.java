@@ -1,6 +1,5 @@
 package io.flowcut.activities.propose.api;
 
-import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowEstimator;
@@ -15,30 +14,20 @@ import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.workflows.config.FlowConfig;
-import io.flowcut.workflows.config.PipelineConfig;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /** The networks that the steps of a worker share. They are loaded at their first use. Thread-safe. */
 public record Networks(
-        ModelRuntime runtime, Map<ShippedSet, Shipped> sets, TrainedModels trained, PythonModels python) {
-    /** The networks of one {@link ShippedSet}. */
-    public record Shipped(ObjectnessNetwork objectness, FusionNetwork fusion, InstanceNetwork instances) {
-        private static Shipped of(ModelRuntime runtime, ShippedSet set) {
-            ObjectnessNetwork objectness = new ObjectnessNetwork(runtime, set);
-            return new Shipped(
-                    objectness,
-                    new FusionNetwork(runtime.network(set.fusion())),
-                    new InstanceNetwork(runtime, objectness));
-        }
-    }
-
+        ModelRuntime runtime,
+        ObjectnessNetwork objectness,
+        FusionNetwork fusion,
+        InstanceNetwork instances,
+        TrainedModels trained,
+        PythonModels python) {
     /** @param files where trained models may lie */
     public static Networks of(ModelRuntime runtime, List<Trainable> architectures, FileSystem files) {
         return of(
@@ -51,24 +40,14 @@ public record Networks(
     /** The same for a process that is set up to run detectors in Python. */
     public static Networks of(
             ModelRuntime runtime, List<Trainable> architectures, FileSystem files, PythonModels python) {
-        Map<ShippedSet, Shipped> sets = Maps.toMap(List.of(ShippedSet.values()), set -> Shipped.of(runtime, set));
-        ObjectnessNetwork objectness =
-                Objects.requireNonNull(sets.get(ShippedSet.DEFAULT)).objectness();
-        return new Networks(runtime, sets, new TrainedModels(runtime, architectures, objectness, files), python);
-    }
-
-    /** The shipped networks that label a video with these settings. */
-    public Shipped shipped(PipelineConfig config) {
-        return shipped(ShippedSet.of(config));
-    }
-
-    public Shipped shipped(ShippedSet set) {
-        return Objects.requireNonNull(sets.get(set));
-    }
-
-    /** The network that gives trained models their patch descriptors. */
-    public ObjectnessNetwork descriptors() {
-        return shipped(PipelineConfig.DEFAULT).objectness();
+        ObjectnessNetwork objectness = new ObjectnessNetwork(runtime);
+        return new Networks(
+                runtime,
+                objectness,
+                new FusionNetwork(runtime),
+                new InstanceNetwork(runtime, objectness),
+                new TrainedModels(runtime, architectures, objectness, files),
+                python);
     }
 
     /** Checks that a model of the cache is whole and has a device, and says for the log what will run where. */

@@ -23,15 +23,9 @@ record CrowdCount(List<Frame> frames, int independent) {
 
     /**
      * @param alike the instances that resemble what moves
-     * @param upright those of them that are clearly higher than wide
      * @param unlike the other ones, such as lamps, but also people who are half hidden
      */
-    record Frame(int alike, int upright, int unlike) {}
-
-    boolean isUpright() {
-        return 2 * frames.stream().mapToInt(Frame::upright).sum()
-                > frames.stream().mapToInt(Frame::alike).sum();
-    }
+    record Frame(int alike, int unlike) {}
 
     boolean isAlwaysSeveral() {
         return frames.stream().allMatch(frame -> frame.alike() >= FEW);

@@ -2,7 +2,6 @@ package io.flowcut.activities.propose.crowd;
 
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.method.Remedies;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Unsupervised;
@@ -55,11 +54,6 @@ public record CrowdFactory() implements Proposer.Factory {
     @Override
     public Proposer create(PipelineConfig config, Networks networks) {
         Proposer motion = Proposer.Factory.weakest().create(config, networks);
-        return new CrowdProposer(
-                config,
-                motion,
-                networks.shipped(config).instances(),
-                networks.shipped(ShippedSet.FOR_UPRIGHT_CROWDS).instances(),
-                KeyFrameSegmenter.ofMasks(networks.runtime()));
+        return new CrowdProposer(config, motion, networks.instances(), KeyFrameSegmenter.ofMasks(networks.runtime()));
     }
 }

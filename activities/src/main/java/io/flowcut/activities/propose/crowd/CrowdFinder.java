@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.crowd;
 
 import com.google.common.collect.Maps;
+import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.propose.crowd.TileLayout.Budget;
 import io.flowcut.activities.propose.crowd.TiledInference.Instances;
@@ -33,6 +34,8 @@ final class CrowdFinder {
     private static final int LONGEST_PAID_STEP = 5;
     /** The factor of the budget where most targets are small, since they cannot share coarse patches. */
     private static final double FOR_SMALL = 1.6;
+
+    private static final double FOR_SMALL_IN_CROWD = 2.2;
 
     /** The new candidates of one kind that a frame gets, and the masks and regions that it gets in a crowd. */
     private static final int NEW = 2;
@@ -81,16 +84,12 @@ final class CrowdFinder {
      * The instances of each key frame, with their final scores; to be called once.
      *
      * @param besideCrowd says whether the part before or after this one shows a crowd. Two people in front may hide the same crowd here
-     * @param forUpright takes over where the objects of a crowd are upright
      */
-    Map<Integer, List<FrameObject>> process(BooleanSupplier besideCrowd, TiledInference forUpright) {
+    Map<Integer, List<FrameObject>> process(BooleanSupplier besideCrowd) {
         // Counting also gives the first examples of the scene's objects.
         CrowdCount count = count();
         if (config.alwaysTiled() || count.isCrowd() || (count.isAlwaysSeveral() && besideCrowd.getAsBoolean())) {
-            // The features of two backbones cannot be compared, so another network gets a finder with examples of its
-            // own.
-            boolean changesNetwork = count.isUpright() && !forUpright.equals(network);
-            return (changesNetwork ? new CrowdFinder(candidates, forUpright, config) : this).followCrowd();
+            return followCrowd();
         }
         return followSmall(searchForSmall());
     }
@@ -125,8 +124,7 @@ final class CrowdFinder {
         long unlike = instances.stream()
                 .filter(one -> one.score() >= FOLLOWED && !alike.contains(one))
                 .count();
-        long upright = alike.stream().filter(Targets::isUpright).count();
-        return new CrowdCount.Frame(alike.size(), (int) upright, (int) unlike);
+        return new CrowdCount.Frame(alike.size(), (int) unlike);
     }
 
     /** The small moving objects that motion sees poorly, in a sample of frames. Those of a single frame are mostly mistakes, and are left out. */
@@ -154,8 +152,7 @@ final class CrowdFinder {
             Targets targets =
                     targets(expectedIn(frame)).add(here.separateMovers(), 1).add(here.coarse(), NEW_IN_CROWD);
             int usual = patches(crowdStep, 1);
-            // Only small objects gain by the patches that a faster network can afford.
-            int forSmall = patches(crowdStep, FOR_SMALL * network.network().speed());
+            int forSmall = patches(crowdStep, FOR_SMALL_IN_CROWD);
             Budget budget = targets.areMostlySmall() ? new Budget(forSmall, 0) : new Budget(usual, usual);
             keep(frame, here, look(here, targets, budget), any -> true);
         }
@@ -200,7 +197,7 @@ final class CrowdFinder {
     }
 
     private Instances look(FrameCandidates here, Targets targets, Budget budget) {
-        double stretch = targets.stretch(network.network().tallestPatch());
+        double stretch = targets.stretch(InstanceNetwork.TALLEST_PATCH);
         Instances seen = network.process(
                 here.image(), new TileLayout(candidates.size()).cover(targets.boxes(), budget, stretch));
         List<FrameObject> whole = here.complete(seen.whole(), targets.expected());

@@ -8,7 +8,7 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.models.solo.InstanceNetwork;
-import io.flowcut.activities.models.store.ShippedSet;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.KeyFrameCodec;
@@ -44,17 +44,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Proposes what the shipped instance network finds where motion misses and merges objects: small ones, and crowds.
- *
- * @param forUpright the network for crowds of upright objects, which is that of {@link ShippedSet#FOR_UPRIGHT_CROWDS}
- */
-public record CrowdProposer(
-        PipelineConfig config,
-        Proposer motion,
-        InstanceNetwork network,
-        InstanceNetwork forUpright,
-        Segmenter segmenter)
+/** Proposes what the shipped instance network finds where motion misses and merges objects: small ones, and crowds. */
+public record CrowdProposer(PipelineConfig config, Proposer motion, InstanceNetwork network, Segmenter segmenter)
         implements Proposer {
 
     private static final int VERSION = 13;
@@ -75,8 +66,7 @@ public record CrowdProposer(
         return StepKey.of(Shots.STEP, VERSION)
                 .input(keys.config().instances().alwaysTiled() ? "all shots" : "crowds")
                 .input(motion.key(keys, chunk).hex())
-                .input(ShippedSet.of(config).instances().use().sha256())
-                .input(ShippedSet.FOR_UPRIGHT_CROWDS.instances().use().sha256());
+                .input(ShippedModel.INSTANCES.use().sha256());
     }
 
     @Override
@@ -126,15 +116,13 @@ public record CrowdProposer(
         try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
             PartWriter writer = new PartWriter(host.store(), keys.chunks(), chunk -> key(keys, chunk), shots, progress);
             StepProgress searched = progress.tally("frames searched for more objects");
-            TiledInference upright = new TiledInference(forUpright, host.runner(), searched);
             for (FrameRange part : writer.parts()) {
                 searched.finished(0);
                 BooleanSupplier besideCrowd = () -> neighbours(part, shots, video.end())
                         .anyMatch(other -> ask(keys, other, host, searched, CrowdFinder::isCrowd));
                 FrameSize size =
                         WorkingFrames.size(keys.video().width(), keys.video().height());
-                writer.add(records(
-                        ask(keys, part, host, searched, finder -> finder.process(besideCrowd, upright)), part, size));
+                writer.add(records(ask(keys, part, host, searched, finder -> finder.process(besideCrowd)), part, size));
             }
             return StepStats.timed(Shots.STEP, time.seconds());
         }

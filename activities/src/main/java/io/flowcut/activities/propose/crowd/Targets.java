@@ -72,10 +72,6 @@ final class Targets {
         return 1 + (tallest - 1) * Ramp.of(aspect, UPRIGHT_FROM, UPRIGHT);
     }
 
-    static boolean isUpright(FrameObject object) {
-        return aspect(object) > UPRIGHT_FROM;
-    }
-
     private static double aspect(FrameObject object) {
         Box box = object.mask().box();
         return (double) box.height() / box.width();

@@ -6,7 +6,7 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.solo.InstanceNetwork;
-import io.flowcut.activities.models.store.ShippedSet;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.shots.InfraredSwitch;
 import io.flowcut.activities.shots.PartWriter;
 import io.flowcut.activities.shots.Shots;
@@ -94,7 +94,7 @@ record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgr
     }
 
     private boolean isConfirmed(FrameRange shot) {
-        String weights = ShippedSet.of(keys.config()).instances().use().sha256();
+        String weights = ShippedModel.INSTANCES.use().sha256();
         return StoredJson.computeIfAbsent(
                 host.store(), key("second opinion by " + weights, shot), Boolean.class, () -> {
                     Scene scene = scene(shot);

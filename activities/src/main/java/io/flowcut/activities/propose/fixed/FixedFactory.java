@@ -76,6 +76,6 @@ public record FixedFactory() implements Proposer.Factory {
 
     @Override
     public Proposer create(PipelineConfig config, Networks networks) {
-        return new FixedProposer(config, networks.shipped(config).instances());
+        return new FixedProposer(config, networks.instances());
     }
 }

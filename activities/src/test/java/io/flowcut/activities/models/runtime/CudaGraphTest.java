@@ -13,7 +13,6 @@ import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.models.store.ShippedSet;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,7 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,17 +61,15 @@ class CudaGraphTest {
         assertThat(CudaKernels.missing(ModelProto.parseFrom(ShippedModel.OBJECTNESS.read())))
                 .containsOnly(
                         entry("ConstantOfShape (opset 20, int64)", 1),
-                        entry("DynamicQuantizeLinear (opset 20, float)", 40),
+                        entry("DynamicQuantizeLinear (opset 20, float)", 28),
                         entry("Equal (opset 20, int64)", 1),
-                        entry("MatMulInteger (opset 20, uint8)", 40),
-                        entry("ReduceMax (opset 20, float)", 40));
+                        entry("MatMulInteger (opset 20, uint8)", 28),
+                        entry("ReduceMax (opset 20, float)", 28));
     }
 
     @Test
     void cudaHasAKernelForEachNodeOfTheShippedNetworks() throws IOException {
-        for (ShippedModel model : Stream.of(ShippedSet.values())
-                .flatMap(set -> set.models().stream())
-                .toList()) {
+        for (ShippedModel model : ShippedModel.ALL) {
             assertThat(CudaKernels.missing(CudaGraph.of(ModelProto.parseFrom(model.read()))))
                     .as(model.card().name())
                     .isEmpty();

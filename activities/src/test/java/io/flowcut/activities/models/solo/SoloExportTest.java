@@ -20,7 +20,6 @@ import io.flowcut.activities.models.runtime.CudaKernels;
 import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Network;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.io.IOException;
@@ -124,7 +123,7 @@ class SoloExportTest {
                 0,
                 /* published= */ false,
                 /* open= */ false);
-        FrozenBackbone backbone = FrozenBackbone.shipped(ShippedSet.DEFAULT);
+        FrozenBackbone backbone = FrozenBackbone.shipped();
         SoloHead head = new SoloHead(config, backbone.width(), 1);
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             head.start(manager, 5);

@@ -21,7 +21,6 @@ import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.runtime.Tf32;
 import io.flowcut.activities.models.store.ShippedModel;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
@@ -106,7 +105,7 @@ class Tf32MasksTest {
 
     /** Writes a default model with the weights of the shipped head, and returns its file. */
     private Path export() {
-        FrozenBackbone backbone = FrozenBackbone.shipped(ShippedSet.DEFAULT);
+        FrozenBackbone backbone = FrozenBackbone.shipped();
         SoloHead head = new SoloHead(SIZES, backbone.width(), 1);
         Path file = folder.resolve(ModelDescription.GRAPH);
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class CrowdCountTest {
     private static CrowdCount.Frame frame(int alike, int unlike) {
-        return new CrowdCount.Frame(alike, 0, unlike);
+        return new CrowdCount.Frame(alike, unlike);
     }
 
     private static boolean isCrowd(CrowdCount.Frame... frames) {
@@ -25,14 +25,6 @@ class CrowdCountTest {
         assertThat(isCrowd(frame(2, 0), frame(2, 1), frame(2, 1))).isTrue();
         assertThat(isCrowd(frame(1, 5), frame(2, 5), frame(2, 5))).isFalse();
         assertThat(isCrowd(frame(2, 5), frame(2, 5))).isFalse();
-    }
-
-    @Test
-    void aCrowdIsUprightIfMostOfItsObjectsAre() {
-        CrowdCount.Frame people = new CrowdCount.Frame(5, 5, 0);
-
-        assertThat(new CrowdCount(List.of(people, frame(4, 9)), 2).isUpright()).isTrue();
-        assertThat(new CrowdCount(List.of(people, frame(6, 0)), 2).isUpright()).isFalse();
     }
 
     @Test

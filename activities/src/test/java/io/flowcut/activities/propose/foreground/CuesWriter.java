@@ -2,7 +2,6 @@ package io.flowcut.activities.propose.foreground;
 
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.workflows.config.InstancesConfig;
 import java.io.BufferedOutputStream;
@@ -23,7 +22,7 @@ public final class CuesWriter {
     /** @param folders one of clips, each a folder with the pictures of one shot; and one for their files */
     public static void main(String[] folders) throws IOException {
         NativeLibraries.load();
-        ObjectnessNetwork objectness = new ObjectnessNetwork(Runtimes.CPU, ShippedSet.OPEN);
+        ObjectnessNetwork objectness = new ObjectnessNetwork(Runtimes.CPU);
         Path out = Files.createDirectories(Path.of(folders[1]));
         SeenShot.sorted(Path.of(folders[0])).parallelStream().forEach(clip -> {
             try {

@@ -6,7 +6,6 @@ import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.solo.FrozenBackbone;
 import io.flowcut.activities.models.solo.SoloLearner;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.training.input.DatasetClips;
@@ -52,12 +51,7 @@ public final class InstanceTrainer {
                         runtime.engines(),
                         config.loop(),
                         new SoloLearner(
-                                config,
-                                clips,
-                                FrozenBackbone.shipped(ShippedSet.OPEN),
-                                Optional.empty(),
-                                runtime,
-                                storage.scratch()),
+                                config, clips, FrozenBackbone.shipped(), Optional.empty(), runtime, storage.scratch()),
                         ComputeDevice.CPU)) {
             while (session.step() < config.loop().steps()) {
                 session.advance();

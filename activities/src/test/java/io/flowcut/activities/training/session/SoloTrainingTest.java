@@ -16,7 +16,6 @@ import io.flowcut.activities.models.solo.FrozenBackbone;
 import io.flowcut.activities.models.solo.Solo;
 import io.flowcut.activities.models.solo.SoloLearner;
 import io.flowcut.activities.models.store.ModelCache;
-import io.flowcut.activities.models.store.ShippedSet;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.EarlierModel;
 import io.flowcut.activities.models.trained.InstanceModel;
@@ -87,7 +86,7 @@ class SoloTrainingTest {
                         new SoloLearner(
                                 config,
                                 clips,
-                                FrozenBackbone.shipped(ShippedSet.DEFAULT),
+                                FrozenBackbone.shipped(),
                                 Optional.empty(),
                                 runtime,
                                 new Scratch(folder.resolve(scratch), 1 << 28, StorageListener.NONE)),
