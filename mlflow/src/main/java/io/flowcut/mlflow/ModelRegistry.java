@@ -202,6 +202,13 @@ final class ModelRegistry {
         return client.searchModelVersions("run_id='" + run + "'").getItems();
     }
 
+    /** The URIs of the versions that a run has registered. */
+    List<String> registeredBy(MlflowServer.Run run) {
+        return versionsOf(run.id()).stream()
+                .map(version -> ModelVersion.SCHEME + version.getName() + "/" + version.getVersion())
+                .toList();
+    }
+
     private Optional<String> versionOf(String run, String name) {
         return versionsOf(run).stream()
                 .filter(version -> version.getName().equals(name))

@@ -115,6 +115,15 @@ public final class Tracking {
     }
 
     /**
+     * The versions that a training run has registered, each as {@code models:/NAME/VERSION}.
+     *
+     * @throws TrackingException when the server refuses, or does not answer
+     */
+    public List<String> registeredBy(String experiment, String runKey) {
+        return ask(environment, server -> server.find(experiment, runKey).map(server.registry()::registeredBy).orElse(List.of()));
+    }
+
+    /**
      * The champion of a registered model; empty where there is none that a training may replace.
      *
      * @throws TrackingException when the server refuses, or does not answer

@@ -1,5 +1,7 @@
 package io.flowcut.worker.cli;
 
+import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.workflows.training.TrainingResult;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.experiments.RunTracking;
@@ -70,11 +72,11 @@ final class ResultCommand extends BaseCommand {
                     "on a job that labels nothing",
                     "--price");
             boolean done = JobWaiter.awaitWorkers(service, job, files, tracking, display, stop);
-            return done ? report(result) : stop.exitCode().orElseThrow();
+            return done ? report(result, loaded.storage()) : stop.exitCode().orElseThrow();
         }
     }
 
-    private int report(ResultReader result) {
+    private int report(ResultReader result, StorageConfig storage) {
         return switch (result.kind()) {
             case SELECTING -> new SelectionReporter(terminal(), output).report(result.selected());
             case LABELLING -> reporter(output).report(result.labelled(out, replace.wanted));
@@ -83,7 +85,8 @@ final class ResultCommand extends BaseCommand {
                 yield ExitCode.DONE;
             }
             case TRAINING -> {
-                new TrainingReporter(terminal(), output).report(result.trained());
+                TrainingResult trained = result.trained();
+                new TrainingReporter(terminal(), output).report(trained, tracking().registered(trained.modelUri(), storage));
                 yield ExitCode.DONE;
             }
             case SELF_TRAINING -> {
@@ -91,7 +94,7 @@ final class ResultCommand extends BaseCommand {
                 // A model that learns from a few frames is compared with nothing.
                 yield made.comparison().file().isEmpty()
                         ? reporter(output).report(result.learned())
-                        : new SelfTrainingReporter(terminal(), output).report(made);
+                        : new SelfTrainingReporter(terminal(), output).report(made, tracking().registered(made.training().model(), storage));
             }
         };
     }

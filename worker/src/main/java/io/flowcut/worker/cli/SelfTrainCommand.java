@@ -109,7 +109,7 @@ final class SelfTrainCommand extends BaseCommand {
         FlowCutConfig loaded = withInitialWeights(withModel(given, videos.inputs, store), store);
         require(
                 !loaded.pipeline().prompts().learn(),
-                "--learn-from: flowcut label takes this option, and trains a model too");
+                "prompts.learn has no effect in flowcut self-train; use flowcut label --learn-from, which trains a model too");
         SelfTrainSettings.check(loaded);
         tracking().artifactTrouble().ifPresent(this::note);
         if (detach) {
@@ -120,7 +120,7 @@ final class SelfTrainCommand extends BaseCommand {
         }
         SelfTrainResult result = run(job, loaded, out, temporal.services(environment()), order.order(this), output);
 
-        return new SelfTrainingReporter(terminal(), output).report(result);
+        return new SelfTrainingReporter(terminal(), output).report(result, tracking().registered(result.training().model(), loaded.storage()));
     }
 
     private List<String> settings() {

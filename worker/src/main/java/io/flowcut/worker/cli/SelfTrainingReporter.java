@@ -14,15 +14,20 @@ import java.util.stream.Stream;
 record SelfTrainingReporter(Terminal terminal, OutputOptions output) {
     private static final int LISTED_VIDEOS = 20;
 
-    /** Returns the exit code. */
-    int report(SelfTrainResult result) {
-        output.report(terminal, result, () -> print(result));
+    /**
+     * Returns the exit code.
+     *
+     * @param registered the model's versions in MLflow's registry
+     */
+    int report(SelfTrainResult result, List<String> registered) {
+        output.report(terminal, result, () -> print(result, registered));
         return ExitCode.of(result.state());
     }
 
-    private void print(SelfTrainResult result) {
+    private void print(SelfTrainResult result, List<String> registered) {
         print("first labels", result.labels());
         terminal.out().println("model: " + Location.of(result.training().model()));
+        registered.forEach(version -> terminal.out().println("registered: " + version));
         print("the model's labels", result.predicted());
 
         Comparison comparison = result.comparison();

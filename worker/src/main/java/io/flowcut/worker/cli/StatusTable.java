@@ -68,7 +68,7 @@ final class StatusTable {
             row(text, "owed     MLflow lacks %s", report.mlflowOwed());
         }
         if (job.total() > 0) {
-            row(text, "%-8s %s", job.unit(), amount(job));
+            row(text, "%-8s %s%s", job.unit(), amount(job), repeated(job));
         }
         if (job.work() != null) {
             row(text, "now      %s", job.work().inWords());
@@ -85,9 +85,17 @@ final class StatusTable {
         return text.toString();
     }
 
+    private static String repeated(JobStatus job) {
+        long frames = job.gpu() == null ? 0 : job.gpu().framesTwice();
+        return frames == 0
+                ? ""
+                : "; " + frames + (frames == 1 ? " was" : " were") + " computed again after a worker was lost";
+    }
+
     private static void gpu(StringBuilder text, JobStatus.Gpu gpu) {
-        String format = "GPU      %s; %d frames computed on any queue, %d of them twice";
-        row(text, format, readable(gpu.seconds()), gpu.frames(), gpu.framesTwice());
+        if (gpu.seconds() > 0) {
+            row(text, "GPU time %s", readable(gpu.seconds()));
+        }
         if (gpu.cost() > 0) {
             row(text, "cost     %.2f so far, %.2f expected", gpu.cost(), gpu.expectedCost());
         }

@@ -120,6 +120,6 @@ final class TrainCommand extends BaseCommand {
         }
         TrainingResult result =
                 run(job, settings, folder.toString(), temporal.services(environment()), order.order(this), output);
-        new TrainingReporter(terminal(), output).report(result);
+        new TrainingReporter(terminal(), output).report(result, tracking().registered(result.modelUri(), settings.storage()));
     }
 }

@@ -1,5 +1,6 @@
 package io.flowcut.worker.cli;
 
+import java.util.List;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.workflows.training.ContestScores;
 import io.flowcut.workflows.training.RoundResult;
@@ -10,8 +11,9 @@ import java.util.Map;
 
 /** Says what came out of a training. */
 record TrainingReporter(Terminal terminal, OutputOptions output) {
-    void report(TrainingResult result) {
-        output.report(terminal, json(result), () -> {
+    /** @param registered the model's versions in MLflow's registry */
+    void report(TrainingResult result, List<String> registered) {
+        output.report(terminal, json(result, registered), () -> {
             result.rounds().forEach(round -> terminal.out().println(line(round)));
             result.bestRound()
                     .model()
@@ -22,11 +24,12 @@ record TrainingReporter(Terminal terminal, OutputOptions output) {
             result.contest().ifPresent(scores -> terminal.out().println(line(scores)));
             terminal.warn(result.warnings());
             result.runUrl().ifPresent(url -> terminal.out().println("MLflow: " + url));
+            registered.forEach(version -> terminal.out().println("registered: " + version));
             terminal.out().println("model: " + Location.of(result.modelUri()));
         });
     }
 
-    private static Map<String, Object> json(TrainingResult result) {
+    private static Map<String, Object> json(TrainingResult result, List<String> registered) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("state", "done");
         json.put("best", result.best());
@@ -40,6 +43,9 @@ record TrainingReporter(Terminal terminal, OutputOptions output) {
         result.contest().ifPresent(scores -> json.put("contest", scores));
         json.put("rounds", result.rounds().size());
         json.put("model", result.modelUri());
+        if (!registered.isEmpty()) {
+            json.put("registered", registered);
+        }
         result.runUrl().ifPresent(url -> json.put("mlflow", url));
         json.put("warnings", result.warnings());
         return json;

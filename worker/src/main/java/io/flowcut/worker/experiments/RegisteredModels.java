@@ -1,5 +1,6 @@
 package io.flowcut.worker.experiments;
 
+import io.flowcut.activities.method.ModelNames;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -131,8 +132,7 @@ public final class RegisteredModels {
     /** Readable in run.json, and different for versions of the same name and number on other servers. */
     private static String key(ModelVersion model) {
         String identity = String.join("\n", model.uri(), model.files(), Long.toString(model.createdMillis()));
-        String name = (model.name() + "-" + model.version()).replaceAll("[^A-Za-z0-9_-]", "_");
-        return Sha256.of(identity).substring(0, 16) + "-" + name.substring(Math.max(0, name.length() - 100));
+        return ModelNames.registryCopy(Sha256.of(identity), model.name(), model.version());
     }
 
     private List<Location> download(ModelVersion model, WorkFolder work, FileSystem files) {

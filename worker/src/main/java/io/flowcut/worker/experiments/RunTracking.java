@@ -37,6 +37,7 @@ public final class RunTracking {
 
     static final String ESTIMATE = "estimate";
     static final Map<String, String> LABELLING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut label");
+    private static final Map<String, String> TRAINING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut train");
     private static final Logger log = LoggerFactory.getLogger(RunTracking.class);
 
     private final Tracking tracking;
@@ -134,6 +135,22 @@ public final class RunTracking {
             // The training does not need the server, and says at its end what could not be sent.
             log.info("the artifact root is not known: {}", e.getMessage());
             return Optional.empty();
+        }
+    }
+
+    /** The versions in MLflow's registry of the model that a training run has written to a folder. Empty if the server cannot be asked. */
+    public List<String> registered(String model, StorageConfig storage) {
+        if (!tracking.hasServer()) {
+            return List.of();
+        }
+        try (AnyFiles files = new AnyFiles(storage.options(""))) {
+            return OutputOutbox.lastRun(files, Location.of(model).parent(), TRAINING)
+                    .map(run -> tracking.impatient().registeredBy(run.experiment(), run.key()))
+                    .orElse(List.of());
+        } catch (TrackingException e) {
+            // The job's own warnings say if its model has not reached the server.
+            log.info("the registered version is not known: {}", e.getMessage());
+            return List.of();
         }
     }
 

@@ -1,5 +1,9 @@
 package io.flowcut.worker.report;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.step.StepProgress;
@@ -68,6 +72,13 @@ public record HtmlReport(
     private static final Page PAGE =
             new Page("report.html", "player report", "dom masks names zoom timeline player overview doubts report");
 
+    /** Where a video was read from, as the user would type it, and the warnings about that video. */
+    private record Source(String file, List<String> warnings) {
+        static Source of(String uri, List<String> warnings) {
+            return new Source(Location.of(uri).toString(), warnings);
+        }
+    }
+
     /**
      * Writes {@code report.html} into the output folder of a run: a reader sees the old page or the new one. Beside it comes
      * {@code labels.png}, some frames with their labels.
@@ -114,7 +125,11 @@ public record HtmlReport(
         int[] histogram = new int[HISTOGRAM_BINS];
 
         out.writeStartObject();
-        out.writeObjectField("summary", summary.listing(MAX_LISTED));
+        OutputSummary listing = summary.listing(MAX_LISTED);
+        out.writeObjectField("summary", listing);
+        Map<String, Source> sources = new LinkedHashMap<>();
+        listing.videos().forEach(video -> sources.put(video.videoId(), Source.of(video.uri(), video.warnings())));
+        Set<String> warnings = new LinkedHashSet<>(summary.otherWarnings());
         if (summary.estimate() != null) {
             out.writeStringField("estimate", summary.estimate().text());
         }
@@ -137,6 +152,11 @@ public record HtmlReport(
                 tracks.tracks().forEach(track -> track.masks().forEach(mask -> count(histogram, mask.score())));
 
                 VideoInfo info = video.info();
+                sources.putIfAbsent(video.videoId(), Source.of(info.source().uri(), info.warnings()));
+                // A job that appends warns only about the videos that it has labelled.
+                if (video.kept().isPresent()) {
+                    info.warnings().forEach(warning -> warnings.add(video.videoId() + ": " + warning));
+                }
                 int[] keyFrames =
                         VideoIndex.of(info, store) instanceof VideoIndex.File file ? file.keyFrames() : new int[0];
                 int most = VideoSection.affordable(
@@ -159,7 +179,8 @@ public record HtmlReport(
         }
         out.writeEndArray();
         out.writeObjectField("histogram", histogram);
-        out.writeObjectField("warnings", summary.otherWarnings());
+        out.writeObjectField("sources", sources);
+        out.writeObjectField("warnings", warnings);
         out.writeObjectField("notes", notes(summary, shown, unlisted, missing));
         out.writeEndObject();
         return sheet;

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name name of the dataset
  * @param state {@code done}, or {@code doneWithSkippedVideos}
- * @param labelledBy what found the objects: "flowcut" by motion and look, "motion", the name of a network whose features were cut, "model" for a trained
- *     model, or "truth" where the labels are those of generated clips
+ * @param labelledBy what found the objects: "flowcut" by motion and look, "motion", the name of a network whose features were cut, "model NAME" for a
+ *     trained model, or "truth" where the labels are those of generated clips
  * @param startedAt when this run started, ISO 8601 in UTC
  * @param seconds wall-clock time of this run
  * @param framesPerSecond the frames that this run has labelled over {@code seconds}; frames of reused steps count too

@@ -79,7 +79,7 @@ class PredictEndToEndTest {
     @Test
     void outputsAreThoseOfLabelAndARunIsReused() throws IOException {
         assertThat(predict()).as(err.toString()).isZero();
-        assertThat(lastLine().path("labelledBy").asText()).isEqualTo("model");
+        assertThat(lastLine().path("labelledBy").asText()).isEqualTo("model " + folder.getFileName() + "/model");
         assertThat(lastLine().path("tracks").asInt()).isEqualTo(4);
         for (String file : List.of("annotations.json", "segments.json", "run.json", "report.html")) {
             assertThat(folder.resolve("out").resolve(file)).isNotEmptyFile();
@@ -87,7 +87,7 @@ class PredictEndToEndTest {
         assertThat(folder.resolve("out/masks/video1/00006.png")).exists();
         JsonNode labels = new ObjectMapper()
                 .readTree(folder.resolve("out/annotations.json").toFile());
-        assertThat(labels.path("info").path("labelled_by").asText()).isEqualTo("model");
+        assertThat(labels.path("info").path("labelled_by").asText()).isEqualTo(lastLine().path("labelledBy").asText());
         assertThat(labels.path("annotations")).hasSize(4);
         assertThat(labels.at("/annotations/0/mask_scores")).hasSize(FRAMES);
         assertThat(new ObjectMapper()

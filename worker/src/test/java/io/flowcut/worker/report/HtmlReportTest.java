@@ -2,6 +2,7 @@ package io.flowcut.worker.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.workflows.video.VideoOrigin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.base.storage.ComputedList;
@@ -95,18 +96,22 @@ class HtmlReportTest {
 
     /** A file with 10 frames a second. */
     private VideoResult video(String id, int frames, List<Track> all) {
-        VideoTracks tracks = new VideoTracks(id, frames, WIDTH, HEIGHT, all);
+        return video(new VideoSource(id, "/videos/" + id, Optional.empty()), frames, all, List.of());
+    }
+
+    private VideoResult video(VideoSource source, int frames, List<Track> all, List<String> warnings) {
+        VideoTracks tracks = new VideoTracks(source.videoId(), frames, WIDTH, HEIGHT, all);
         long[] stamps = LongStream.range(0, frames).toArray();
         VideoIndex index =
                 new VideoIndex.File(0, 0, 1, 10, stamps, new int[] {0}, true, null, false, 0, null, new int[0]);
         VideoInfo info = new VideoInfo(
-                new VideoSource(id, "/videos/" + id, Optional.empty()),
+source,
                 "0".repeat(64),
                 frames,
                 WIDTH,
                 HEIGHT,
                 StoredJson.write(store, index),
-                List.of());
+                warnings);
         ArtifactRef ref = JsonLines.store(store, tracks.tracks());
         return new VideoResult(
                 info,
@@ -257,6 +262,20 @@ class HtmlReportTest {
         String html = Files.readString(page);
         assertThat(html).doesNotContain("@@").doesNotContain("http://").doesNotContain("https://");
         assertThat(html).doesNotContainPattern("<(link|script)[^>]+(src|href)=");
+    }
+
+    @Test
+    void aVideoThatAnAppendHasKeptIsShownWithItsFileNameAndItsWarnings() throws Exception {
+        VideoSource source = new VideoSource("cage_1", "file:///monday/cage%201.mp4", Optional.empty());
+        VideoOrigin.Kept kept = new VideoOrigin.Kept("2026-11-17T00:00:00Z", Optional.empty(), false);
+        List<VideoResult> videos = List.of(video(source, 2, List.of(), List.of("the file is damaged"))
+                .with(new VideoOrigin("flowcut", Map.of(), "", "", Optional.of(kept))));
+
+        JsonNode data = data(new HtmlReport(info -> new GreyFrames(), id -> Corrections.NONE, done -> {})
+                .write(out, Optional.empty(), summary("test", videos), videos, store));
+
+        assertThat(data.at("/sources/cage_1/file").asText()).isEqualTo("/monday/cage 1.mp4");
+        assertThat(data.get("warnings")).extracting(JsonNode::asText).containsExactly("one oddity", "cage_1: the file is damaged");
     }
 
     @Test

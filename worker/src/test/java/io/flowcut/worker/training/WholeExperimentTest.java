@@ -212,6 +212,7 @@ class WholeExperimentTest {
         Run predicted = succeed(
                 "predict", clip, "--model", "models:/old@champion", "--out", path("registered"), "--set", store);
         assertThat(predicted.err()).contains("model: models:/old/1");
+        assertThat(predicted.out()).contains("labelled by: model old version 1;");
         succeed(
                 "evaluate",
                 "tracks",

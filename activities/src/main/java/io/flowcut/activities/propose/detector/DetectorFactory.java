@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.detector;
 
+import io.flowcut.activities.method.ModelNames;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.method.Remedies;
 import io.flowcut.activities.method.Remedy;
@@ -34,7 +35,7 @@ public record DetectorFactory() implements Proposer.Factory {
         String version = detector.python()
                 .map(python -> " (SHA-256 " + detector.sha256() + "; " + python.packages() + ")")
                 .orElse("");
-        return name() + " " + detector.name() + version;
+        return name() + " " + ModelNames.registered(detector.model()).orElseGet(detector::name) + version;
     }
 
     @Override

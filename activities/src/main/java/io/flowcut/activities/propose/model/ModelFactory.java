@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.model;
 
+import io.flowcut.activities.method.ModelNames;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.method.Remedies;
 import io.flowcut.activities.method.Remedy;
@@ -22,6 +23,17 @@ public record ModelFactory() implements Proposer.Factory {
     @Override
     public boolean isRequested(PipelineConfig config) {
         return config.method().has(RequestedMethod.Proposer.MODEL);
+    }
+
+    @Override
+    public String label(PipelineConfig config) {
+        return name() + " " + ModelNames.of(config.prediction().model());
+    }
+
+    /** Releases up to 0.8.0 did not name the model. */
+    @Override
+    public boolean isCalled(String label) {
+        return label.equals(name()) || label.startsWith(name() + " ");
     }
 
     @Override

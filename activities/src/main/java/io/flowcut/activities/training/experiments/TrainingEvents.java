@@ -82,7 +82,9 @@ record TrainingEvents(
 
     private String name() {
         TrainingData data = state().first();
-        String name = request.training().name();
+        String given = request.training().name();
+        // The usual name of the output folder says nothing about the model.
+        String name = given.equals("training") ? request.training().registerAs().orElse(data.name()) : given;
         return "train " + name + ": " + (data.name().equals(name) ? "" : data.name() + ", ") + data.segments()
                 + " segments";
     }
@@ -303,8 +305,8 @@ record TrainingEvents(
     /** The best model as a version of the registered one of this name. */
     ModelRegistered registration(String name) {
         RoundResult best = best();
-        String description = "Round " + best.round() + " of the training " + name() + ", Temporal workflow `"
-                + workflow.id() + "`. Use it by `flowcut predict --model models:/" + name + "/VERSION`.";
+        String description = name + ", round " + best.round() + ". Trained on the dataset " + state().first().name() + " by the Temporal workflow `"
+                + workflow.id() + "`. Use it with `flowcut predict --model models:/" + name + "/VERSION`.";
         // Held-back pseudo-labels differ from one dataset to the next, so only validation videos compare versions.
         Optional<Double> metric = best.model()
                 .validation()
