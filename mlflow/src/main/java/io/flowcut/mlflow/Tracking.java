@@ -120,7 +120,11 @@ public final class Tracking {
      * @throws TrackingException when the server refuses, or does not answer
      */
     public List<String> registeredBy(String experiment, String runKey) {
-        return ask(environment, server -> server.find(experiment, runKey).map(server.registry()::registeredBy).orElse(List.of()));
+        return ask(
+                environment,
+                server -> server.find(experiment, runKey)
+                        .map(server.registry()::registeredBy)
+                        .orElse(List.of()));
     }
 
     /**

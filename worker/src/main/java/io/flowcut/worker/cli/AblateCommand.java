@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "ablate",
         description = {
-            "Switch parts of the method off, and score each variant.",
+            "Turn off parts of the method, and score each variant.",
             "",
             "Labels the same videos once for each variant, into OUT/VARIANT, and scores them against the ground"
                     + " truth. The variants share OUT/artifacts, so each computes only what it changes."

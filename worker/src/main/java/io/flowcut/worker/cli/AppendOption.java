@@ -8,7 +8,8 @@ final class AppendOption {
     @Option(
             names = "--append",
             description =
-                    "Add the videos to those in the output folder. The others keep their labels, also if their files are gone. A video that is given again is replaced only if it or its settings have changed.")
+                    "Add the videos to the output folder. The existing videos keep their labels, even if their files are gone."
+                            + " A video that is already there is labelled again only if its file or settings have changed.")
     boolean wanted;
 
     /** Refuses the options that it cannot be combined with. */

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "config",
         description = {
-            "Show the settings; --common shows those that matter most.",
+            "Show the settings (--common: the most useful ones).",
             "",
             "Prints the effective values as YAML that --config reads. Later sources override earlier ones: the"
                     + " defaults, --preset, --config, environment variables (matching.minTrackScore is"

@@ -23,10 +23,10 @@ final class ConfigOptions {
             names = "--preset",
             paramLabel = "PRESET",
             description =
-                    "best: better masks from SAM 2.1, which takes longer. paper: the paper's method and networks, for a"
-                            + " GPU; paper-medium and paper-light are cheaper forms of it. paper-experiment: all three stages of the paper, with self-train; paper-cpu: the same for a CPU (docs/paper.md)."
-                            + " All but paper-cpu need a download (docs/models.md)."
-                            + " Other settings override the preset.")
+                    "best: better masks from SAM 2.1, but slower. paper: the method and networks of the paper, for a GPU;"
+                            + " paper-medium and paper-light are cheaper variants. paper-experiment: all three stages of the paper, for"
+                            + " self-train; paper-cpu: the same for a CPU (docs/paper.md). All except paper-cpu need a download"
+                            + " (docs/models.md). Other settings override the preset.")
     private Preset preset;
 
     FlowCutConfig load(Map<String, String> environment) {
@@ -56,15 +56,15 @@ final class ConfigOptions {
         @Option(
                 names = "--config",
                 paramLabel = "FILE",
-                description = "YAML file with settings, as flowcut config prints it.")
+                description = "YAML file with settings, in the format that flowcut config prints.")
         private Optional<Path> file = Optional.empty();
 
         @Option(
                 names = "--set",
                 paramLabel = "KEY=VALUE",
                 description =
-                        "One setting; overrides the file and the environment. Repeatable. To see the most useful ones:"
-                                + " flowcut config --common.")
+                        "Change a setting, overriding --config and the environment. Repeatable. flowcut config --common lists the"
+                                + " most useful settings.")
         private List<String> assignments = new ArrayList<>();
 
         /** Loads the configuration; what is logged from now on has the format that it names. */

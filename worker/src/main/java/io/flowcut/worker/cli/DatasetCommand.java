@@ -23,14 +23,16 @@ final class DatasetCommand extends BaseCommand {
     @Command(
             name = "assemble",
             description = {
-                "Assemble a training dataset from the pseudo-labels of runs, and from annotated datasets.",
+                "Assemble a training dataset from pseudo-labels and annotated datasets.",
                 "",
-                "Takes every labelled frame with those of its objects that pass the filters on quality and size."
-                        + " Frames at most 4 apart are paired into segments, and the others are taken alone. A video that"
-                        + " several outputs hold counts once. Each video goes either to training or to validation, and a single one is split by time.",
+                "Uses every labelled frame, and keeps the objects that pass the quality and size filters. Frames at most 4"
+                        + " apart are paired into segments, and the remaining frames are used individually. A video that is in"
+                        + " several outputs is used once. Each video goes to either the training or the validation split. If there is"
+                        + " only one video, it is split by time.",
                 "",
-                "Corrected tracks and the masks of annotated datasets are not filtered, and count more in training."
-                        + " Classes of the same name are merged. All videos must have been searched for the same classes, unless --classes chooses or joins them.",
+                "Corrected tracks and the masks of annotated datasets are not filtered, and have more weight in training."
+                        + " Classes with the same name are merged. All videos must have been searched for the same classes, unless"
+                        + " you select or merge classes with --classes.",
                 "",
                 "Writes train.json, val.json (YouTube-VIS), videos.jsonl, statistics.json, dataset.json and README.md,"
                         + " the dataset's card. The same labels and settings give the same digest."
@@ -58,21 +60,23 @@ final class DatasetCommand extends BaseCommand {
         @Option(
                 names = "--name",
                 paramLabel = "NAME",
-                description = "Name of the dataset; default: that of the folder.")
+                description = "Dataset name; default: the name of the output folder.")
         private String name;
 
         @Option(
                 names = "--confirm",
                 description =
-                        "Teach only the pseudo-labels that evidence confirms, as self-train does. Refuted ones become negatives, and doubtful ones are ignored.")
+                        "Keep only confirmed pseudo-labels, as self-train does. Refuted ones become negatives, and uncertain ones"
+                                + " are ignored in training.")
         private boolean confirm;
 
         @Option(
                 names = "--classes",
                 paramLabel = "NAMES|FILE",
                 description =
-                        "The classes of the dataset: a list, or a file as for flowcut label, in which \"person: [person, pedestrian]\" joins two classes."
-                                + " Other classes are left out, and so are the videos that were not searched for all of these.")
+                        "The classes of the dataset, as a list or a file like that of flowcut label. In a file, \"person: [person,"
+                                + " pedestrian]\" merges two classes. Other classes are dropped, and so are videos that were not searched for"
+                                + " all of these classes.")
         private String classes;
 
         @Mixin

@@ -39,8 +39,8 @@ import picocli.CommandLine.Option;
             "Label a generated clip, score the labels, and write a report.",
             "",
             "Needs no download. In the clip, textured objects move, turn and occlude one another while the camera"
-                    + " shakes. It is labelled exactly as by flowcut label. For every object, J is printed: the mean IoU"
-                    + " with the ground truth."
+                    + " shakes. The demo labels it like flowcut label, and prints J for each object, which is its mean IoU with"
+                    + " the ground truth."
         },
         footer = {
             "",

@@ -51,7 +51,9 @@ final class DoctorCommand extends BaseCommand {
     @Option(
             names = "--benchmark",
             description =
-                    "Run the shipped networks, those of the model cache, prediction.model and training steps on the GPU and on the CPU, and print agreement, frames a second, memory and load. With models.device=gpu, whatever stays on the CPU fails.")
+                    "Run the shipped networks, the cached models, prediction.model and some training steps on both the GPU and"
+                            + " the CPU. Print their agreement, frames per second, memory and load. With models.device=gpu, the check"
+                            + " fails if a network falls back to the CPU.")
     private boolean benchmark;
 
     @Option(

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         description = {
             "Score labels against the ground truth.",
             "",
-            "The metrics of labels in an output folder are also logged to the MLflow run that made them."
+            "If the labels are in an output folder, the metrics are also logged to their MLflow run."
         },
         subcommands = {
             EvaluateDavisCommand.class,

@@ -63,7 +63,8 @@ final class EvaluateDavisCommand extends BaseCommand {
             names = "--max-proposals",
             defaultValue = "" + DavisEvaluator.MAX_PROPOSALS,
             paramLabel = "N",
-            description = "Highest label that a predicted object may have; the challenge takes ${DEFAULT-VALUE}.")
+            description =
+                    "Highest label that a predicted object may have; default: ${DEFAULT-VALUE}, as in the challenge.")
     private int maxProposals;
 
     @Option(

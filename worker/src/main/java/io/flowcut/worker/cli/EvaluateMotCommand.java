@@ -52,7 +52,8 @@ final class EvaluateMotCommand extends BaseCommand {
     @Option(
             names = "--centres",
             description =
-                    "For boxes that come from keypoints: in place of the IoU, take 1 less the distance of the centres, in longer sides of the true box.")
+                    "For boxes derived from keypoints: replace the IoU with 1 minus the distance between the centres, divided"
+                            + " by the longer side of the ground-truth box.")
     private boolean centres;
 
     @Option(
@@ -74,10 +75,14 @@ final class EvaluateMotCommand extends BaseCommand {
             names = "--gt-first-frame",
             paramLabel = "0|1",
             description =
-                    "The number that the ground truth's text gives the first frame; default: 0 if a file has that frame, else 1.")
+                    "The number of the first frame in ground-truth text files; default: 0 if a file has a frame 0, otherwise"
+                            + " 1.")
     private Optional<Integer> truthFirstFrame = Optional.empty();
 
-    @Option(names = "--pred-first-frame", paramLabel = "0|1", description = "The same for predictions in text.")
+    @Option(
+            names = "--pred-first-frame",
+            paramLabel = "0|1",
+            description = "The number of the first frame in predicted text files, with the same default.")
     private Optional<Integer> predictedFirstFrame = Optional.empty();
 
     @Mixin

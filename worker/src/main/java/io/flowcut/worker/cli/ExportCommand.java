@@ -92,7 +92,8 @@ final class ExportCommand extends BaseCommand {
             required = true,
             paramLabel = "PATH",
             description =
-                    "The file to write; a folder for formats of many files, and for several videos in cvat, mot, mots, tiff and mp4. It may be in S3.")
+                    "The output path, which may be in S3. It is a folder if the format has many files, or if you export"
+                            + " several videos as cvat, mot, mots, tiff or mp4.")
     private String out;
 
     @Mixin
@@ -101,14 +102,15 @@ final class ExportCommand extends BaseCommand {
     @Mixin
     private SplitOption split;
 
-    @Option(names = "--video", paramLabel = "NAME", description = "Only this video; default: all.")
+    @Option(names = "--video", paramLabel = "NAME", description = "Export only this video; default: all.")
     private Optional<String> video = Optional.empty();
 
     @Option(
             names = "--every",
             paramLabel = "N",
             description =
-                    "Only every Nth labelled frame. In cvat, a keyframe every N frames; CVAT fills in those between. Not for table, ytvis, rle and examples. Default: ${DEFAULT-VALUE}.")
+                    "Export only every Nth labelled frame. For cvat, write a keyframe every N frames, and let CVAT"
+                            + " interpolate. Not for table, ytvis, rle and examples. Default: ${DEFAULT-VALUE}.")
     private int every = 1;
 
     @Option(
@@ -116,11 +118,10 @@ final class ExportCommand extends BaseCommand {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description =
-                    "Keep the classes that FlowCut or people gave to tracks, which is the default; --no-classes makes all \"object\".")
+            description = "Keep the classes of the tracks (default). With --no-classes, every track is an \"object\".")
     private boolean classes;
 
-    @Option(names = "--complete", description = "Only the frames that were marked as complete in a review.")
+    @Option(names = "--complete", description = "Export only the frames that you marked as complete in the review.")
     private boolean complete;
 
     @Option(
@@ -140,7 +141,7 @@ final class ExportCommand extends BaseCommand {
     @Option(
             names = "--frame-rate",
             paramLabel = "RATE",
-            description = "table: frames a second of the recording, such as 500 or 1/60; default: its own times.")
+            description = "table: the frame rate of the recording, such as 500 or 1/60; default: its own timestamps.")
     private Optional<String> frameRate = Optional.empty();
 
     @Option(

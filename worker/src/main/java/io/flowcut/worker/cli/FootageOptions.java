@@ -12,47 +12,48 @@ final class FootageOptions {
     @Option(
             names = "--start",
             paramLabel = "TIME",
-            description = "Begin here: seconds (90), a time (1:30) or a frame number (2250f).")
+            description = "Start time, as seconds (90), a timestamp (1:30) or a frame number (2250f).")
     private Optional<String> start = Optional.empty();
 
-    @Option(names = "--end", paramLabel = "TIME", description = "End here.")
+    @Option(names = "--end", paramLabel = "TIME", description = "End time, in the same format as --start.")
     private Optional<String> end = Optional.empty();
 
     @Option(
             names = "--fps",
             paramLabel = "RATE",
-            description = "Label only this many frames a second: 10, 29.97 or 30000/1001.")
+            description = "Use only this many frames per second, such as 10, 29.97 or 30000/1001.")
     private Optional<String> fps = Optional.empty();
 
     @Option(
             names = "--region",
             paramLabel = "AREA",
             description =
-                    "Look only here: X,Y,WIDTH,HEIGHT in pixels, percent or fractions, or a mask image (white = inside). Repeatable.")
+                    "Use only this region: X,Y,WIDTH,HEIGHT in pixels, percent or fractions, or a mask image (white = inside)."
+                            + " Repeatable.")
     private List<String> region = new ArrayList<>();
 
     @Option(
             names = "--arena",
             paramLabel = "FILE",
-            description = "Look only in the regions of this arena.yaml, which you draw with flowcut review --serve.")
+            description = "Use only the regions in this arena.yaml, which you draw with flowcut review --serve.")
     private Optional<String> arena = Optional.empty();
 
     @Option(
             names = "--ignore",
             paramLabel = "AREA",
-            description = "Ignore this area, written like --region. Repeatable.")
+            description = "Ignore this area, in the same format as --region. Repeatable.")
     private List<String> ignore = new ArrayList<>();
 
     @Option(
             names = "--channel",
             paramLabel = "N",
-            description = "The channel of a TIFF stack or a folder to label, from 1.")
+            description = "The channel to use in a TIFF stack or folder, starting at 1.")
     private Optional<String> channel = Optional.empty();
 
     @Option(
             names = "--slice",
             paramLabel = "N",
-            description = "The slice (depth) of a TIFF stack or a folder to label, from 1.")
+            description = "The slice (depth) to use in a TIFF stack or folder, starting at 1.")
     private Optional<String> slice = Optional.empty();
 
     /** The options as assignments of settings. */

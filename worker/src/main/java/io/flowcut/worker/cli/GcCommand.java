@@ -24,11 +24,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "gc",
         description = {
-            "Free disk space: remove results that no run needs any more.",
+            "Free disk space by removing unused intermediate results.",
             "",
-            "Cleans the artifact store. It keeps what the last run into each output folder was made from, and"
-                    + " whatever is younger than --older-than, because a running job may need it. A job computes again"
-                    + " what it misses."
+            "Cleans the artifact store. It keeps the artifacts of the last job of each output folder. It also keeps"
+                    + " everything newer than --older-than, because a running job may need it. Jobs recompute any artifacts that"
+                    + " are missing."
         },
         footer = {
             "",
@@ -41,20 +41,21 @@ final class GcCommand extends BaseCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "OUT",
-            description = "Output folder whose own store is cleaned, when storage.uri is not set.")
+            description = "Clean the store of this output folder. Applies if storage.uri is not set.")
     private String out = "";
 
     @Option(
             names = "--older-than",
             paramLabel = "DAYS",
             description =
-                    "Keep what was written within this many days; default: ${DEFAULT-VALUE}. A job that has run for longer may have to repeat steps.")
+                    "Keep the artifacts written within this many days; default: ${DEFAULT-VALUE}. A job that runs for longer"
+                            + " may have to repeat steps.")
     private double days = 7;
 
     @Option(
             names = "--forget",
             paramLabel = "OUT",
-            description = "Stop keeping the run into this output folder. Repeatable.")
+            description = "Stop keeping the artifacts of this output folder. Repeatable.")
     private List<String> forgotten = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "Count what would be removed, and remove nothing.")

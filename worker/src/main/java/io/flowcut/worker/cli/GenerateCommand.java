@@ -21,10 +21,9 @@ import picocli.CommandLine.Option;
         description = {
             "Generate clips with ground truth, to train or evaluate on.",
             "",
-            "No two seeds share a clip. The folder is laid out like an"
-                    + " output of flowcut label, with the ground truth as its labels and the frames in frames/VIDEO. Give"
-                    + " DIR/frames to flowcut label or predict, DIR to flowcut dataset assemble, and DIR/annotations.json to"
-                    + " flowcut evaluate ytvis."
+            "Each seed gives different clips. The folder has the layout of a flowcut label output, with the ground"
+                    + " truth as its labels and the frames in frames/VIDEO. Pass DIR/frames to flowcut label or predict, DIR to"
+                    + " flowcut dataset assemble, and DIR/annotations.json to flowcut evaluate ytvis."
         },
         footer = {
             "",
@@ -48,8 +47,9 @@ final class GenerateCommand extends BaseCommand {
     @Option(
             names = "--kind",
             paramLabel = "KIND",
-            description = "What the clips show: shapes before a shaking camera, as in flowcut demo, or mice in an"
-                    + " arena before a fixed camera; default: shapes.")
+            description =
+                    "shapes (default): textured shapes and a shaking camera, as in flowcut demo. mice: mice in an arena and a"
+                            + " fixed camera.")
     private GeneratedVideos.Kind kind = GeneratedVideos.Kind.SHAPES;
 
     @Option(names = "--seed", paramLabel = "N", description = "Random seed of the clips; default: ${DEFAULT-VALUE}.")
@@ -67,7 +67,10 @@ final class GenerateCommand extends BaseCommand {
     @Option(names = "--size", paramLabel = "WxH", description = "Size of the frames; default: ${DEFAULT-VALUE}.")
     private String size = "432x240";
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name of the dataset; default: that of the folder.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Dataset name; default: the name of the output folder.")
     private String name;
 
     @Mixin

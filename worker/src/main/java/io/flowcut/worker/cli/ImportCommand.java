@@ -14,8 +14,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Import the corrections that you made in CVAT.",
             "",
-            "Reads what CVAT exports as \"CVAT for video 1.1\" of a task, a job or a project. Corrected tracks replace FlowCut's, new ones are added, deleted ones"
-                    + " stay deleted, also when the videos are labelled again. Only what the file changed since its export is applied, so later corrections stay."
+            "Reads a \"CVAT for video 1.1\" export of a task, job or project. Corrected tracks replace the original"
+                    + " ones, new tracks are added, and deleted tracks are removed. The corrections are kept when the videos are"
+                    + " labelled again. Only the changes made in CVAT are applied, so later corrections in FlowCut are kept too."
         },
         footer = {"", "Example:", "  flowcut import corrected.zip --into out/clip"})
 final class ImportCommand extends BaseCommand {
@@ -33,16 +34,17 @@ final class ImportCommand extends BaseCommand {
     @Option(
             names = "--video",
             paramLabel = "ID",
-            description = "The video that the file belongs to, where neither its name nor its tracks say so.")
+            description = "The video that the file belongs to, if its name and tracks do not identify it.")
     private Optional<String> video = Optional.empty();
 
     @Option(
             names = "--classes",
             description =
-                    "Keep the labels that tracks have in CVAT as their classes. Implied where the tracks have classes already.")
+                    "Use the CVAT labels of the tracks as their classes. This is the default if the tracks already have"
+                            + " classes.")
     private boolean classes;
 
-    @Option(names = "--approve", description = "Count the tracks that you left unchanged as checked, too.")
+    @Option(names = "--approve", description = "Also mark the tracks that you left unchanged as checked.")
     private boolean approve;
 
     @Option(

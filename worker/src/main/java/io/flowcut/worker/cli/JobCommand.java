@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 /** A command that tells a running job something. */
 abstract class JobCommand extends BaseCommand {
-    @Parameters(paramLabel = "JOB", description = "Id of the job, as flowcut submit printed it.")
+    @Parameters(paramLabel = "JOB", description = "The job id that flowcut submit or --detach printed.")
     private String job;
 
     @Mixin
@@ -30,7 +30,7 @@ abstract class JobCommand extends BaseCommand {
         }
     }
 
-    @Command(name = "pause", description = "Pause a job: no further step starts until it is resumed.")
+    @Command(name = "pause", description = "Pause a job, so that it starts no new steps.")
     static final class Pause extends JobCommand {
         @Override
         void execute() {
@@ -60,7 +60,7 @@ abstract class JobCommand extends BaseCommand {
         }
     }
 
-    @Command(name = "retry-failed", description = "Run the failed videos of a job once more before it ends.")
+    @Command(name = "retry-failed", description = "Retry the failed videos of a running job.")
     static final class RetryFailed extends JobCommand {
         @Override
         void execute() {

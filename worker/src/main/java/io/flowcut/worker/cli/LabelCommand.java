@@ -21,9 +21,9 @@ import picocli.CommandLine.Option;
         description = {
             "Segment and track the objects in videos.",
             "",
-            "Writes annotations.json (YouTube-VIS), segments.json, masks/VIDEO/FRAME.png (DAVIS palette),"
-                    + " run.json and report.html. After a stop, the same command resumes. After a change of settings, it"
-                    + " computes only the steps that the change affects."
+            "Writes annotations.json (YouTube-VIS), segments.json, masks/VIDEO/FRAME.png (DAVIS palette), run.json and"
+                    + " report.html. If the command is interrupted, repeat it to resume. If you change a setting, only the"
+                    + " affected steps run again."
         },
         footer = {
             "",
@@ -62,8 +62,8 @@ class LabelCommand extends BaseCommand {
     @Option(
             names = "--preview",
             description =
-                    "Try it first: label three seconds of up to three videos into OUT/preview, and estimate how long the"
-                            + " whole job would take. Prompts are drawn on their frames in prompts.png.")
+                    "Label three seconds of up to three videos into OUT/preview, and estimate how long the whole job would"
+                            + " take. With prompts, prompts.png shows them on their frames.")
     private boolean preview;
 
     @Mixin

@@ -19,86 +19,90 @@ final class MethodOptions {
             names = "--detector",
             paramLabel = "MODEL",
             description =
-                    "Label every object that a detector knows, moving or not: a pretrained one such as detr-resnet-50,"
-                            + " a Python file or a folder with model.py, or a model that flowcut train wrote. --classes chooses among its"
-                            + " classes, or gives it the words to look for. Detectors learn from human annotation.")
+                    "Label every object that a detector recognises, whether or not it moves. MODEL is a pretrained detector"
+                            + " such as detr-resnet-50, a Python file, a folder with model.py, or a model from flowcut train. Use"
+                            + " --classes to filter its classes or to give it text prompts. Detectors are trained on human annotations.")
     private Optional<String> detector = Optional.empty();
 
     @Option(
             names = "--count",
             paramLabel = "N",
             description =
-                    "N individuals stay in view, in each --region if there are several, and each gets one track. Without a model or a detector, the camera must be fixed.")
+                    "Track exactly N individuals that stay in view (N in each --region, if there are several). Without a model"
+                            + " or a detector, the camera must be fixed.")
     private Optional<String> count = Optional.empty();
 
     @Option(
             names = "--prompts",
             paramLabel = "PATH",
             description =
-                    "Turn the boxes, polygons, masks or points that you have, in all frames or in some, into mask tracks."
-                            + " Reads MOTChallenge text, YOLO, COCO, YouTube-VIS, CVAT XML, LabelMe, Pascal VOC, ImageJ ROIs and label images (PNG, TIFF), also"
-                            + " in a zip.")
+                    "Turn your boxes, polygons, masks or points into mask tracks. They may cover all frames or only some."
+                            + " Reads MOTChallenge text, YOLO, COCO, YouTube-VIS, CVAT XML, LabelMe, Pascal VOC, ImageJ ROIs and label"
+                            + " images (PNG, TIFF), also from a zip file.")
     private Optional<String> prompts = Optional.empty();
 
     @Option(
             names = "--learn-from",
             paramLabel = "PATH",
             description =
-                    "Learn a model of your scene from one or a few labelled frames, in minutes, and label all videos with it."
-                            + " Takes what --prompts takes, or an output folder with corrections.")
+                    "Train a small model on one or a few frames that you labelled, and label all videos with it. Training"
+                            + " takes minutes. Accepts the same formats as --prompts, or an output folder with corrections.")
     private Optional<String> learnFrom = Optional.empty();
 
     @Option(
             names = "--first-frame",
             paramLabel = "0|1",
-            description = "Whether the prompts count frames from 0 or from 1, if their files do not say.")
+            description = "The number of the first frame in the prompt files, if they do not specify it.")
     private Optional<String> firstFrame = Optional.empty();
 
     @Option(
             names = "--prompts-size",
             paramLabel = "WxH",
-            description = "The image size that the prompts were drawn at, if it is not that of the video.")
+            description = "The image size that the prompts were drawn at, if it differs from the video size.")
     private Optional<String> promptsSize = Optional.empty();
 
     @Option(
             names = "--prompts-format",
             paramLabel = "WORDS",
             description =
-                    "The variant of the format, such as pose or classes-from-0. If the files are ambiguous, FlowCut says"
-                            + " which word to give.")
+                    "The variant of the prompt format, such as pose or classes-from-0. If the files are ambiguous, the error"
+                            + " message lists the choices.")
     private Optional<String> promptsFormat = Optional.empty();
 
     @Option(
             names = "--prompts-step",
             paramLabel = "FRAMES",
             description =
-                    "The prompts number sampled frames: one of every FRAMES frames of the video, such as 30 or 29.97.")
+                    "Use this if the prompts were drawn on sampled frames: the sampling interval in video frames, such as 30"
+                            + " or 29.97.")
     private Optional<String> promptsStep = Optional.empty();
 
     @Option(
             names = {"--add-missing", "--partial"},
-            description = "The labels leave objects out: find these too, and do not learn them as background.")
+            description =
+                    "Your labels are incomplete: find the remaining objects too, and do not train on them as background.")
     private boolean addMissing;
 
     @Option(
             names = "--classes",
             paramLabel = "LIST",
             description =
-                    "Name each track, and leave out those that are none of these classes: person,car,dog, or a file such"
-                            + " as classes.txt or data.yaml.")
+                    "Classify each track, and drop the tracks that match none of these classes. Give a list (person,car,dog)"
+                            + " or a file such as classes.txt or data.yaml.")
     private Optional<String> classes = Optional.empty();
 
     @Option(
             names = "--examples",
             paramLabel = "DIR",
             description =
-                    "Name tracks by example, with no download: a folder of CLASS/*.jpg, or an output folder in which people named some tracks.")
+                    "Classify tracks by example, without downloading a model. Give a folder of CLASS/*.jpg, or an output"
+                            + " folder in which you have classified some tracks.")
     private Optional<String> examples = Optional.empty();
 
     @Option(
             names = "--clusters",
             paramLabel = "N",
-            description = "Group the tracks into N clusters by their appearance, for a person to name.")
+            description = "Group the tracks into N clusters by appearance, so that you can name each cluster.")
     private Optional<Integer> clusters = Optional.empty();
 
     /** The options that stand for settings, as assignments. */

@@ -27,11 +27,12 @@ import picocli.CommandLine.Parameters;
         description = {
             "Add a model to the cache: from the Hugging Face hub, a model folder, or a file of Python, PyTorch or ONNX.",
             "",
-            "The model is tested first: on the sample inputs and outputs that come with it, if any, and then on"
-                    + " generated images, as flowcut label will use it. A model that fails is not added.",
+            "The model is tested first, on its sample inputs and outputs if it has any, and then on generated images."
+                    + " If it fails, it is not added.",
             "",
-            "Detectors of transformers and checkpoints of Ultralytics run in Python, with their libraries, which you install"
-                    + " (docs/detectors.md). A Python file or a checkpoint of Ultralytics is code, so add only those that you trust.",
+            "Transformers detectors and Ultralytics checkpoints run in Python, so you must install their libraries"
+                    + " (docs/detectors.md). Python files and Ultralytics checkpoints can run any code, so add only those that"
+                    + " you trust.",
             "",
             "A download needs a SHA-256, from --sha256 or from the model's card.json. Downloads from the hub use"
                     + " its own cache and variables: HF_HOME, HF_TOKEN, HF_ENDPOINT, HF_HUB_OFFLINE."
@@ -57,7 +58,7 @@ final class ModelsAddCommand extends BaseCommand {
             names = "--revision",
             paramLabel = "REVISION",
             defaultValue = "main",
-            description = "Branch, tag or commit of a model of the hub; default: ${DEFAULT-VALUE}.")
+            description = "Branch, tag or commit on the hub; default: ${DEFAULT-VALUE}.")
     private String revision;
 
     @Option(names = "--sha256", paramLabel = "DIGEST", description = "Expected SHA-256 of the model file.")
@@ -66,7 +67,7 @@ final class ModelsAddCommand extends BaseCommand {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Name in the cache; default: that in card.json, or that of the file.")
+            description = "Name in the cache; default: the name in card.json, or the file name.")
     private Optional<String> name = Optional.empty();
 
     @Option(
@@ -79,8 +80,8 @@ final class ModelsAddCommand extends BaseCommand {
             names = "--classes",
             paramLabel = "LIST",
             description =
-                    "Names for the classes of a detector in an .onnx, in the order of their indices: person,car, or a file such as"
-                            + " classes.txt or data.yaml. Default: those in the graph, or in a config.json beside it.")
+                    "Class names of an ONNX detector, in index order: person,car, or a file such as classes.txt or data.yaml."
+                            + " Default: the names in the graph, or in a config.json next to it.")
     private String classes;
 
     @Option(

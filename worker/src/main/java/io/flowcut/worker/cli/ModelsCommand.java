@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
 final class ModelsCommand extends BaseCommand {
     private static final int SHORT_DIGEST = 12;
 
-    @Command(name = "list", description = "List the models of the cache.")
+    @Command(name = "list", description = "List the cached models.")
     static final class Listing extends BaseCommand {
         @Mixin
         private ConfigOptions config;

@@ -10,15 +10,16 @@ final class OrderOptions {
     @Option(
             names = "--priority",
             paramLabel = "1..5",
-            description = "Steps of a job with a lower number go first, whenever they come; default: "
+            description = "Jobs with a lower number run first, regardless of when they were submitted; default: "
                     + Executions.DEFAULT_PRIORITY + ".")
     private Optional<Integer> priority = Optional.empty();
 
     @Option(
             names = "--fairness-key",
             paramLabel = "TEAM",
-            description = "Jobs of the same priority take turns by their keys, however many steps each has waiting. A"
-                    + " Temporal server of your own needs matching.enableFairness for it.")
+            description =
+                    "Jobs with the same priority share the workers equally between their keys, regardless of their backlog. A"
+                            + " self-hosted Temporal server needs matching.enableFairness for this.")
     private String fairnessKey = "";
 
     /** Empty where neither option is given, so that a running job keeps what it has. */

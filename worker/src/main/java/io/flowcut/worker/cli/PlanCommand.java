@@ -38,12 +38,13 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show the steps of a job, or estimate its time and cost.",
             "",
-            "Without --measured, it prints the steps that the settings lead to, each with its queue, its inputs and the settings that it gets."
-                    + " Given the inputs of the job, it also lists their videos, and every file and stream that would be left out.",
+            "Without --measured, prints the steps of the job, each with its queue, inputs and settings. If you pass"
+                    + " inputs, it also lists their videos, and every file and stream that would be skipped.",
             "",
-            "For an estimate, first label a sample of your videos on a machine like the workers: a CPU machine"
-                    + " for the default method, which uses no GPU. Then give the job's inputs, or --frames, with --measured. The estimate is the number of frames to label"
-                    + " times the seconds a frame took there, divided among the workers. Allow for preemptions: each one loses the unfinished chunks of its worker.",
+            "For an estimate, first label a sample of your videos on a machine like the workers: a CPU machine for the"
+                    + " default method, which uses no GPU. Then give the job's inputs, or --frames, with --measured. The estimate"
+                    + " multiplies the number of frames by the measured time per frame, and divides by the number of workers."
+                    + " Allow for preemptions: each one loses the unfinished chunks of its worker.",
             "",
             "It also estimates the requests to S3, the stored bytes and Temporal's billed actions of a submitted job with the sample's settings and layout"
                     + " (docs/large-jobs.md)."
@@ -67,14 +68,14 @@ final class PlanCommand extends BaseCommand {
     @Option(
             names = "--frames",
             paramLabel = "N",
-            description =
-                    "In place of the inputs: the frames of all videos together, with those that --fps leaves out.")
+            description = "Use instead of the inputs: the total number of frames, including those that --fps skips.")
     private long frames;
 
     @Option(
             names = "--videos",
             paramLabel = "N",
-            description = "With --frames: the number of videos; default: they are as long as the measured ones.")
+            description =
+                    "With --frames: the number of videos. By default, they are assumed to be as long as the measured ones.")
     private long videos;
 
     @Option(
@@ -92,7 +93,7 @@ final class PlanCommand extends BaseCommand {
     @Option(
             names = "--cores",
             paramLabel = "N",
-            description = "CPU cores of the machine that was measured; default: those of this one.")
+            description = "CPU cores of the measured machine; default: the cores of this machine.")
     private int cores = Runtime.getRuntime().availableProcessors();
 
     @Mixin

@@ -10,13 +10,13 @@ import picocli.CommandLine.Option;
         description = {
             "Label videos with a model that you trained.",
             "",
-            "Joins the instances that the model finds in each frame into tracks, with classes if it has learned"
-                    + " any. It is the same as flowcut label with --set prediction.model=MODEL, and writes the same files."
-                    + " flowcut submit takes that setting as well."
+            "Runs the model, and links its instances into tracks. The tracks have classes if the model was trained"
+                    + " with classes. This is the same as flowcut label with --set prediction.model=MODEL, and writes the same"
+                    + " files. flowcut submit also accepts that setting."
         },
         footer = {
             "",
-            "flowcut label --help names the models that some options need.",
+            "flowcut label --help lists the models that some options need.",
             "",
             "Examples:",
             "  flowcut predict clip.mp4 --model out/training/model --out out/predicted",

@@ -15,12 +15,12 @@ import picocli.CommandLine.Parameters;
         description = {
             "Remove videos from an output folder.",
             "",
-            "Takes their tracks, masks and segments out of the labels, and writes run.json and the report anew. The other"
-                    + " videos keep their labels, also if their files are gone. The corrections in checked/ stay."
+            "Removes their tracks, masks and segments from the labels, and updates run.json and the report. The other"
+                    + " videos keep their labels, even if their files are gone. The corrections in checked/ are kept."
         },
         footer = {"", "Example:", "  flowcut remove gate-0412 --from out/all"})
 final class RemoveCommand extends BaseCommand {
-    @Parameters(arity = "1..*", paramLabel = "VIDEO", description = "The id of a video, as run.json has it.")
+    @Parameters(arity = "1..*", paramLabel = "VIDEO", description = "A video id from run.json.")
     private List<String> videos;
 
     @Option(

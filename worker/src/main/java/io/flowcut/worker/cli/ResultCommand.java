@@ -1,9 +1,8 @@
 package io.flowcut.worker.cli;
 
-import io.flowcut.worker.config.StorageConfig;
-import io.flowcut.workflows.training.TrainingResult;
 import io.flowcut.activities.base.storage.AnyFiles;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.experiments.RunTracking;
 import io.flowcut.worker.jobs.client.JobWaiter;
 import io.flowcut.worker.jobs.client.ResultReader;
@@ -11,6 +10,7 @@ import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.service.RemoteService;
 import io.flowcut.worker.service.StopSignal;
 import io.flowcut.workflows.api.SelfTrainResult;
+import io.flowcut.workflows.training.TrainingResult;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,23 +22,25 @@ import picocli.CommandLine.Parameters;
         description = {
             "Wait for a job, and print its result.",
             "",
-            "A job ends without this command. It also sends the run to MLflow, should the workers not know the server. With --out the labels are copied there first. Ctrl-C ends the waiting; the job goes on."
+            "Jobs finish whether or not you run this command, and Ctrl-C only stops the waiting. If the workers have"
+                    + " no MLflow server, this command uploads the run. For a training job, it also prints the registered model"
+                    + " version if MLFLOW_TRACKING_URI is set."
         },
         footer = {"", "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 130/143 stopped."})
 final class ResultCommand extends BaseCommand {
-    @Parameters(paramLabel = "JOB", description = "Id of the job, as flowcut submit printed it.")
+    @Parameters(paramLabel = "JOB", description = "The job id that flowcut submit or --detach printed.")
     private String job;
 
     @Option(
             names = {"-o", "--out"},
             paramLabel = "DIR",
-            description = "Folder to copy the labels to; default: they stay where the workers wrote them.")
+            description = "Also copy the labels to this folder.")
     private Optional<String> out = Optional.empty();
 
     @Option(
             names = "--price",
             paramLabel = "P",
-            description = "Hourly price of a worker of the GPU queue; the MLflow run shows what the job costs.")
+            description = "Hourly price of a GPU worker, used to log the cost of the job to MLflow.")
     private double price;
 
     @Mixin
@@ -86,7 +88,8 @@ final class ResultCommand extends BaseCommand {
             }
             case TRAINING -> {
                 TrainingResult trained = result.trained();
-                new TrainingReporter(terminal(), output).report(trained, tracking().registered(trained.modelUri(), storage));
+                new TrainingReporter(terminal(), output)
+                        .report(trained, tracking().registered(trained.modelUri(), storage));
                 yield ExitCode.DONE;
             }
             case SELF_TRAINING -> {
@@ -94,7 +97,10 @@ final class ResultCommand extends BaseCommand {
                 // A model that learns from a few frames is compared with nothing.
                 yield made.comparison().file().isEmpty()
                         ? reporter(output).report(result.learned())
-                        : new SelfTrainingReporter(terminal(), output).report(made, tracking().registered(made.training().model(), storage));
+                        : new SelfTrainingReporter(terminal(), output)
+                                .report(
+                                        made,
+                                        tracking().registered(made.training().model(), storage));
             }
         };
     }

@@ -51,18 +51,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "review",
         description = {
-            "Correct tracks in the browser, or pick doubtful ones for CVAT.",
+            "Correct tracks in the browser, or export them for CVAT.",
             "",
-            "With --serve it prints the address of a page on which you accept, delete, name, join, split and"
-                    + " redraw tracks, and draw the scale and the zones to measure them by. Edits are saved at once, and are kept when the videos are labelled again. Ctrl-C ends"
-                    + " it. With videos and --out it starts without tracks: mark a few objects, and press Learn.",
+            "With --serve, prints the address of a web page where you can accept, delete, classify, join, split and"
+                    + " redraw tracks, and draw a scale and zones for measurements. Edits are saved immediately, and are kept"
+                    + " when the videos are labelled again. Stop the server with Ctrl-C. To start without tracks, pass videos and"
+                    + " --out, mark a few objects, and press Learn.",
             "",
-            "Without --serve it says which tracks are doubtful, in which frames and why, and writes a zip for each of their videos, as"
-                    + " export does. It holds all tracks of the video; the doubtful ones have the label \""
+            "Without --serve, lists the doubtful tracks with their frames and reasons, and writes a CVAT zip file for"
+                    + " each of their videos. The file has all tracks of the video. The doubtful ones have the label \""
                     + CvatImport.CHECK
                     + "\", so the task in CVAT needs the labels \"" + Corrections.OBJECT + "\" and \""
                     + CvatImport.CHECK
-                    + "\", and those of your classes. Give what comes back to flowcut import."
+                    + "\", and those of your classes. Pass the corrected file to flowcut import."
         },
         footer = {
             "",
@@ -92,7 +93,8 @@ final class ReviewCommand extends BaseCommand {
             names = "--host",
             paramLabel = "ADDRESS",
             description =
-                    "The address that --serve listens on; default: ${DEFAULT-VALUE}, which only this machine reaches.")
+                    "The address that --serve listens on; default: ${DEFAULT-VALUE}, which is reachable only from this"
+                            + " machine.")
     private String host = "127.0.0.1";
 
     @Option(
@@ -117,11 +119,10 @@ final class ReviewCommand extends BaseCommand {
     @Option(
             names = "--start",
             paramLabel = "TIME",
-            description =
-                    "With videos: review and label from here on: seconds (90), a time (1:30) or a frame number (2250f).")
+            description = "With videos: the start time, as seconds (90), a timestamp (1:30) or a frame number (2250f).")
     private Optional<String> start = Optional.empty();
 
-    @Option(names = "--end", paramLabel = "TIME", description = "With videos: review and label up to here.")
+    @Option(names = "--end", paramLabel = "TIME", description = "With videos: the end time.")
     private Optional<String> end = Optional.empty();
 
     @Mixin

@@ -17,8 +17,29 @@ import picocli.CommandLine.ScopeType;
 /** {@code flowcut} with no command. */
 @Command(
         name = "flowcut",
-        description =
-                "FlowCut segments and tracks the objects in unlabelled video: instance pseudo-labels with no human annotation.",
+        description = {
+            "FlowCut turns unlabelled video into instance labels and a trained model.",
+            "",
+            "First steps:",
+            "  flowcut demo                                     label a generated clip",
+            "  flowcut select recordings/ --out chosen          choose clips to label",
+            "  flowcut label chosen/clips.csv --out labels      label them (or any video)",
+            "  flowcut review labels --serve                    correct them in the browser",
+            "  flowcut export labels --format yolo --out yolo   export them, or train:",
+            "  flowcut dataset assemble labels --out dataset",
+            "  flowcut train --data dataset --out training",
+            "  flowcut predict recordings/ --model training/model --out predicted",
+            "",
+            "Which way to label or train:",
+            "  YOU HAVE                     YOU WANT                    USE",
+            "  only video                   tracks of moving objects    label",
+            "  a detector                   tracks of its classes       label --detector",
+            "  boxes or masks of objects    tracks of those objects     label --prompts",
+            "  one fully labelled frame     tracks of all such objects  label --learn-from",
+            "  only video                   a model, in one command     self-train",
+            "  reviewed labels or datasets  a model                     dataset, then train",
+            "  a trained model              tracks in new videos        predict"
+        },
         subcommands = {
             DemoCommand.class,
             GenerateCommand.class,
@@ -51,15 +72,7 @@ import picocli.CommandLine.ScopeType;
             TrackingCommand.class
         },
         commandListHeading = "",
-        footer = {
-            "",
-            "First steps:",
-            "  flowcut demo                            label a generated clip",
-            "  flowcut label clip.mp4 --out out/clip   label your own video",
-            "  flowcut review out/clip --serve         correct the labels in the browser",
-            "  flowcut config --common                 the settings that matter most",
-            "  flowcut COMMAND --help                  the options of a command"
-        })
+        footer = {"", "flowcut COMMAND --help lists the options of a command."})
 public final class RootCommand extends BaseCommand {
     final Terminal terminal;
     final Map<String, String> environment;

@@ -17,12 +17,12 @@ import picocli.CommandLine.Parameters;
         name = "select",
         customSynopsis = "flowcut select INPUT... -o=DIR [OPTIONS]",
         description = {
-            "Choose the clips of long recordings that are worth labelling.",
+            "Choose the clips that are worth labelling in raw footage.",
             "",
-            "Scans all footage cheaply, and chooses clips that differ from each other: first moving objects, then scenes."
-                    + " Writes clips.csv with the best clip first, report.html and scan.parquet. label, submit, predict and"
-                    + " self-train take clips.csv as an input. The scans are stored, so a further run into the same folder"
-                    + " decodes only new footage."
+            "Scans all footage cheaply, and chooses diverse clips, first by their moving objects and then by their"
+                    + " scenes. Writes clips.csv (best clip first), report.html and scan.parquet. Pass clips.csv to label,"
+                    + " submit, predict or self-train. Scans are stored, so running it again into the same folder decodes only"
+                    + " new footage."
         },
         footer = {
             "",
@@ -47,23 +47,26 @@ final class SelectCommand extends BaseCommand {
     @Option(
             names = "--clips",
             paramLabel = "N",
-            description = "How many clips to choose; default: " + SelectRequest.DEFAULT_CLIPS + ".")
+            description = "Number of clips; default: " + SelectRequest.DEFAULT_CLIPS + ".")
     private Optional<Integer> clips = Optional.empty();
 
     @Option(
             names = "--seconds",
             paramLabel = "S",
-            description = "The length of a clip, unless its shot is shorter; default: "
+            description = "Clip length in seconds, unless the shot is shorter; default: "
                     + (int) SelectRequest.DEFAULT_SECONDS + ".")
     private Optional<Double> seconds = Optional.empty();
 
     @Option(
             names = "--unlike",
             paramLabel = "OUTPUT",
-            description = "Choose what differs from the videos in this output folder of flowcut label.")
+            description = "Choose clips that differ from the videos in this output folder of flowcut label.")
     private Optional<String> unlike = Optional.empty();
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name of the MLflow run; default: that of the folder.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Name of the MLflow run; default: the name of the output folder.")
     private Optional<String> name = Optional.empty();
 
     @Option(names = "--detach", description = Submitter.DETACH)

@@ -23,17 +23,17 @@ import picocli.CommandLine.Option;
         name = "self-train",
         customSynopsis = "flowcut self-train INPUT... -o=DIR [OPTIONS]",
         description = {
-            "Label videos, train on the labels, and label them again.",
+            "Label videos, train a model and predict, in one job.",
             "",
-            "Runs label, dataset assemble, train and predict, into labels/, dataset/, training/ and predicted/ of"
-                    + " the output folder. The model learns only from the pseudo-labels that evidence confirms, and is judged on"
-                    + " tracks that were held back. comparison.json says which labels of each video to use. The method and the"
-                    + " classes apply to the first labels; ranges and regions apply to both. The same command resumes after"
-                    + " a stop. If you have corrected labels/, it trains on your corrections."
+            "Runs label, dataset assemble, train and predict. Their results go to labels/, dataset/, training/ and"
+                    + " predicted/ in the output folder. The model is trained only on confirmed pseudo-labels, and is validated"
+                    + " on held-out tracks. comparison.json recommends which labels to use for each video. The method and class"
+                    + " options apply to the first labels, while ranges and regions also apply to the predictions. Repeat the"
+                    + " command to resume it, or to train on your corrections in labels/."
         },
         footer = {
             "",
-            "flowcut label --help names the models that some options need.",
+            "flowcut label --help lists the models that some options need.",
             "",
             "Examples:",
             "  flowcut self-train videos/ --out out/loop",
@@ -57,20 +57,22 @@ final class SelfTrainCommand extends BaseCommand {
     @Option(
             names = "--scene",
             description =
-                    "Train the small model of a scene, in minutes. It suits one set-up: the same kind of object, scale and light.")
+                    "Train the small scene model, which takes minutes. Use it if all videos have the same kind of object,"
+                            + " scale and lighting.")
     private boolean scene;
 
     @Option(
             names = "--sample",
             paramLabel = "N",
-            description = "Label only N short parts that cover the videos, and let the model label all.")
+            description = "Label only N selected clips, and let the model label all videos.")
     private Optional<Integer> sample = Optional.empty();
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             description =
-                    "Train at most N times; default: 1. A further round learns from the model's labels. With --sample, it adds parts of the videos that are unlike the sample.")
+                    "Maximum number of training rounds; default: 1. Each later round trains on the model's predictions. With"
+                            + " --sample, it adds clips from the videos that differ from the sample.")
     private Optional<Integer> rounds = Optional.empty();
 
     @Option(
@@ -120,7 +122,8 @@ final class SelfTrainCommand extends BaseCommand {
         }
         SelfTrainResult result = run(job, loaded, out, temporal.services(environment()), order.order(this), output);
 
-        return new SelfTrainingReporter(terminal(), output).report(result, tracking().registered(result.training().model(), loaded.storage()));
+        return new SelfTrainingReporter(terminal(), output)
+                .report(result, tracking().registered(result.training().model(), loaded.storage()));
     }
 
     private List<String> settings() {

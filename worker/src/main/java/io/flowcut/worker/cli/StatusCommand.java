@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show the progress of a job, or list all jobs.",
             "",
-            "On a terminal a job's table is refreshed until the job ends or Ctrl-C, less often as time goes by; Ctrl-C does not affect the job."
+            "In a terminal, the status is refreshed until the job ends or you press Ctrl-C. Ctrl-C does not affect the"
+                    + " job."
         },
         footer = {"", "Exit codes: 0 done or running, 1 it failed or was cancelled, 3 done with skipped videos."})
 final class StatusCommand extends BaseCommand {
@@ -28,20 +29,21 @@ final class StatusCommand extends BaseCommand {
     /** Jobs that are listed; the service keeps more. */
     private static final int MOST_LISTED = 100;
 
-    @Parameters(arity = "0..1", paramLabel = "JOB", description = "Id of a job; without one all are listed.")
+    @Parameters(arity = "0..1", paramLabel = "JOB", description = "A job id. Omit it to list all jobs.")
     private String job;
 
-    @Option(names = "--once", description = "Show the state now and end, also on a terminal.")
+    @Option(names = "--once", description = "Print the status once and exit, even in a terminal.")
     private boolean once;
 
-    @Option(names = "--watch", description = "Stay until the job ends, also without a terminal.")
+    @Option(names = "--watch", description = "Keep printing the status until the job ends, even without a terminal.")
     private boolean watch;
 
     @Option(
             names = "--price",
             paramLabel = "P",
-            description = "Hourly price of a worker of the GPU queue; shows the cost so far and the expected"
-                    + " cost. The default method uses no such worker.")
+            description =
+                    "Hourly price of a GPU worker, used to show the current and expected cost. The default method uses no GPU"
+                            + " workers.")
     private double price;
 
     @Mixin

@@ -17,13 +17,13 @@ import picocli.CommandLine.Option;
         description = {
             "Submit a labelling job to the workers of a cluster.",
             "",
-            "Prints the id of the job, and exits. The workers (flowcut worker) must reach the inputs, the output"
-                    + " and storage.uri under the same names. Submitting the same job again starts nothing, unless its input"
-                    + " files have changed."
+            "Prints the job id and exits. The workers (flowcut worker) must be able to access the inputs, the output"
+                    + " and storage.uri under the same paths. Submitting the same job again has no effect unless its input files"
+                    + " have changed."
         },
         footer = {
             "",
-            "flowcut label --help names the models that some options need.",
+            "flowcut label --help lists the models that some options need.",
             "",
             "Examples:",
             "  flowcut submit /shared/videos --out /shared/labels --set storage.uri=/shared/flowcut",
@@ -37,7 +37,7 @@ final class SubmitCommand extends BaseCommand {
             names = {"-o", "--out"},
             required = true,
             paramLabel = "URI",
-            description = "Folder that the workers write to, or s3://bucket/prefix; one job at a time.")
+            description = "Output folder, or s3://bucket/prefix. Only one job can write to it at a time.")
     private String out;
 
     @Option(

@@ -15,7 +15,8 @@ import java.util.Optional;
 /** Leaves a job to the workers of a Temporal service, and prints its id. */
 record Submitter(BaseCommand command, TemporalOptions temporal, Optional<Priority> order, boolean json) {
     static final String DETACH =
-            "Submit the job to the workers of a Temporal service, print its id, and exit. flowcut status and flowcut result take that id.";
+            "Submit the job to a Temporal service, print its id, and exit. Pass the id to flowcut status or flowcut"
+                    + " result.";
 
     void submit(Job<?> job, FlowCutConfig config, String out, Submission.Existing existing) {
         // Traces begin here; metrics are a worker's.

@@ -20,8 +20,8 @@ final class TemporalCommand extends BaseCommand {
     @Command(
             name = "init",
             description =
-                    "Register the search attributes FlowCutDataset, FlowCutStage and FlowCutState in the"
-                            + " namespace. Doing it twice is harmless; without it jobs still run, but cannot be searched by these attributes.")
+                    "Register the search attributes FlowCutDataset, FlowCutStage and FlowCutState in the namespace. It is safe"
+                            + " to repeat. Jobs also run without these attributes, but you cannot search by them.")
     static final class Init extends BaseCommand {
         /** It often runs right after the server was started. */
         private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -12,21 +12,21 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "tracking",
-        description = "Send runs to an MLflow server that does not have them yet.",
+        description = "Upload the runs that are missing on an MLflow server.",
         subcommands = TrackingCommand.Push.class)
 final class TrackingCommand extends BaseCommand {
     @Command(
             name = "push",
             description = {
-                "Send the tracked runs of an output folder to the MLflow server that MLFLOW_TRACKING_URI names.",
+                "Upload the runs of an output folder to the MLflow server in MLFLOW_TRACKING_URI.",
                 "",
-                "Runs are kept in OUT/.flowcut/tracking until a server has them; pushing twice is harmless. Any machine that can read the folder can push it."
+                "Runs are stored in OUT/.flowcut/tracking until they are uploaded. It is safe to push twice, from any"
+                        + " machine that can read the folder."
             })
     static final class Push extends BaseCommand {
         @Parameters(
                 paramLabel = "OUT",
-                description =
-                        "Output folder of a labelling, an assembly, a training or a self-training, or s3://bucket/prefix.")
+                description = "Output folder of label, dataset assemble, train or self-train, or s3://bucket/prefix.")
         private String out;
 
         @Mixin

@@ -20,12 +20,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "train",
         description = {
-            "Train a video instance segmentation model on a dataset.",
+            "Train a segmentation model on an assembled dataset.",
             "",
-            "Writes model/ (for flowcut predict), curves/, config.json and training.json. After a stop or a kill,"
-                    + " the same command resumes from the last checkpoint, and ends with the same weights on the same kind"
-                    + " of CPU. Losses and metrics go to the MLflow server that MLFLOW_TRACKING_URI names; without one,"
-                    + " flowcut tracking push sends them later."
+            "Writes model/ (for flowcut predict), curves/, config.json and training.json. If the command is"
+                    + " interrupted, repeat it to resume from the last checkpoint. The final weights are the same on the same"
+                    + " kind of CPU. Losses and metrics are logged to the MLflow server in MLFLOW_TRACKING_URI. Without a server,"
+                    + " you can upload them later with flowcut tracking push."
         },
         footer = {
             "",
@@ -50,7 +50,10 @@ final class TrainCommand extends BaseCommand {
             description = "Folder for the model, or s3://bucket/prefix.")
     private String out;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name of the training; default: that of the folder.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Name of the training run; default: the name of the output folder.")
     private String name;
 
     @Option(
@@ -63,8 +66,8 @@ final class TrainCommand extends BaseCommand {
             names = "--preset",
             paramLabel = "PRESET",
             description =
-                    "The model: dinov2 (the default), scene (from a few frames, in minutes), tiny (small and convolutional) or r50 (the paper's, for a GPU)."
-                            + " Other settings override the preset.")
+                    "The model: dinov2 (default), scene (for one scene; trains in minutes), tiny (small and convolutional) or"
+                            + " r50 (from the paper; needs a GPU). Other settings override the preset.")
     private Preset.Training preset = Preset.Training.DINOV2;
 
     @Option(
@@ -120,6 +123,7 @@ final class TrainCommand extends BaseCommand {
         }
         TrainingResult result =
                 run(job, settings, folder.toString(), temporal.services(environment()), order.order(this), output);
-        new TrainingReporter(terminal(), output).report(result, tracking().registered(result.modelUri(), settings.storage()));
+        new TrainingReporter(terminal(), output)
+                .report(result, tracking().registered(result.modelUri(), settings.storage()));
     }
 }

@@ -1,11 +1,11 @@
 package io.flowcut.worker.cli;
 
-import java.util.List;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.workflows.training.ContestScores;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingResult;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 

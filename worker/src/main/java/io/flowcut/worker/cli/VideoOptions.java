@@ -21,7 +21,10 @@ final class VideoOptions {
     @Parameters(arity = "1..*", paramLabel = "INPUT", description = INPUTS)
     List<String> inputs;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name of the dataset; default: that of the folder.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Dataset name; default: the name of the output folder.")
     Optional<String> name = Optional.empty();
 
     @Mixin

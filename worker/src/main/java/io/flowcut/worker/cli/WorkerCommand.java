@@ -21,10 +21,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "worker",
         description = {
-            "Run a worker, which carries out the steps of jobs.",
+            "Run a worker that executes the steps of jobs.",
             "",
-            "At SIGTERM or Ctrl-C the worker takes no further work, finishes its chunks and ends within"
-                    + " worker.gracePeriod seconds. What it has not finished by then goes to another worker at once."
+            "On SIGTERM or Ctrl-C, the worker stops taking new work, finishes its chunks, and exits within"
+                    + " worker.gracePeriod seconds. Unfinished work moves to another worker immediately."
         },
         footer = {
             "",
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "  flowcut worker --temporal localhost:7233 --set storage.uri=/shared/flowcut",
             "  flowcut worker --queues cpu --set storage.uri=/shared/flowcut",
             "",
-            "Exit codes: 0 stopped, 1 failed or could not hand its steps back, 2 usage, 4 its GPU has failed."
+            "Exit codes: 0 stopped, 1 failed or could not release its steps, 2 usage, 4 its GPU has failed."
         })
 final class WorkerCommand extends BaseCommand {
     private static final long LOOK_MILLISECONDS = 200;
@@ -44,9 +44,9 @@ final class WorkerCommand extends BaseCommand {
             names = "--queues",
             paramLabel = "cpu,gpu,ondemand,training",
             description =
-                    "Task queues to poll: cpu (workflows and the default method), gpu (steps that run a network which the"
-                            + " settings name), ondemand (chunks that were preempted chunk.maxPreemptions times), training (one"
-                            + " training at a time); default: all.")
+                    "Task queues to poll: cpu (workflows and the default method), gpu (steps that run a network named in the"
+                            + " settings), ondemand (chunks that were preempted chunk.maxPreemptions times), training (one training run"
+                            + " at a time); default: all.")
     private String queues = "cpu,gpu,ondemand,training";
 
     @Option(

@@ -1,6 +1,5 @@
 package io.flowcut.worker.experiments;
 
-import io.flowcut.activities.method.ModelNames;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
@@ -8,6 +7,7 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.method.ModelNames;
 import io.flowcut.activities.training.experiments.ModelOrigin;
 import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.mlflow.Tracking;

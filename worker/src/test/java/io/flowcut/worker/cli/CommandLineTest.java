@@ -27,9 +27,14 @@ class CommandLineTest extends CommandTest {
     }
 
     @Test
-    void helpNamesTheCommandsAndTheFirstSteps() {
+    void helpBeginsWithTheFirstStepsAndTheWaysToLabelAndTrain() {
         assertThat(run("--help")).isZero();
-        assertThat(out.toString()).contains("demo", "label", "config", "First steps:", "flowcut demo");
+        assertThat(out.toString().lines().limit(5)).contains("First steps:");
+        assertThat(out.toString())
+                .containsSubsequence(
+                        "flowcut demo", "flowcut select", "flowcut label", "flowcut review", "flowcut train")
+                .containsSubsequence(
+                        "Which way", "label --prompts", "label --learn-from", "self-train", "Label videos:");
         assertThat(err.toString()).isEmpty();
     }
 

@@ -87,7 +87,8 @@ class PredictEndToEndTest {
         assertThat(folder.resolve("out/masks/video1/00006.png")).exists();
         JsonNode labels = new ObjectMapper()
                 .readTree(folder.resolve("out/annotations.json").toFile());
-        assertThat(labels.path("info").path("labelled_by").asText()).isEqualTo(lastLine().path("labelledBy").asText());
+        assertThat(labels.path("info").path("labelled_by").asText())
+                .isEqualTo(lastLine().path("labelledBy").asText());
         assertThat(labels.path("annotations")).hasSize(4);
         assertThat(labels.at("/annotations/0/mask_scores")).hasSize(FRAMES);
         assertThat(new ObjectMapper()

@@ -2,7 +2,6 @@ package io.flowcut.worker.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flowcut.workflows.video.VideoOrigin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.base.storage.ComputedList;
@@ -25,6 +24,7 @@ import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import java.awt.image.BufferedImage;
@@ -104,14 +104,8 @@ class HtmlReportTest {
         long[] stamps = LongStream.range(0, frames).toArray();
         VideoIndex index =
                 new VideoIndex.File(0, 0, 1, 10, stamps, new int[] {0}, true, null, false, 0, null, new int[0]);
-        VideoInfo info = new VideoInfo(
-source,
-                "0".repeat(64),
-                frames,
-                WIDTH,
-                HEIGHT,
-                StoredJson.write(store, index),
-                warnings);
+        VideoInfo info =
+                new VideoInfo(source, "0".repeat(64), frames, WIDTH, HEIGHT, StoredJson.write(store, index), warnings);
         ArtifactRef ref = JsonLines.store(store, tracks.tracks());
         return new VideoResult(
                 info,
@@ -275,7 +269,9 @@ source,
                 .write(out, Optional.empty(), summary("test", videos), videos, store));
 
         assertThat(data.at("/sources/cage_1/file").asText()).isEqualTo("/monday/cage 1.mp4");
-        assertThat(data.get("warnings")).extracting(JsonNode::asText).containsExactly("one oddity", "cage_1: the file is damaged");
+        assertThat(data.get("warnings"))
+                .extracting(JsonNode::asText)
+                .containsExactly("one oddity", "cage_1: the file is damaged");
     }
 
     @Test

@@ -305,8 +305,9 @@ record TrainingEvents(
     /** The best model as a version of the registered one of this name. */
     ModelRegistered registration(String name) {
         RoundResult best = best();
-        String description = name + ", round " + best.round() + ". Trained on the dataset " + state().first().name() + " by the Temporal workflow `"
-                + workflow.id() + "`. Use it with `flowcut predict --model models:/" + name + "/VERSION`.";
+        String description = name + ", round " + best.round() + ". Trained on the dataset "
+                + state().first().name() + " by the Temporal workflow `" + workflow.id()
+                + "`. Use it with `flowcut predict --model models:/" + name + "/VERSION`.";
         // Held-back pseudo-labels differ from one dataset to the next, so only validation videos compare versions.
         Optional<Double> metric = best.model()
                 .validation()
