@@ -23,9 +23,11 @@ import { Player } from "./player.js";
  * @property {Record<string, Record<string, unknown>>} config
  * @property {Record<string, string>} versions
  * @property {Record<string, string>} digests
+ *
+ * @typedef {{file: string, warnings: string[]}} Source
  */
 
-/** @type {{summary: Run, folder?: string, estimate?: string, videos: ReportedVideo[], histogram: number[], warnings: string[], notes: string[]}} */
+/** @type {{summary: Run, folder?: string, estimate?: string, videos: ReportedVideo[], sources: Record<string, Source>, histogram: number[], warnings: string[], notes: string[]}} */
 const data = JSON.parse(find("#data").textContent ?? "");
 const run = data.summary;
 
@@ -115,9 +117,10 @@ function showHistogram() {
 }
 
 function showTables() {
-  row("#all", ["video", "size", "frames", "masks", "tracks", "segments", "source"], "th");
+  row("#all", ["video", "size", "frames", "masks", "tracks", "segments", "source", "warnings"], "th");
   for (const v of run.videos) {
-    row("#all", [v.videoId, `${v.width}×${v.height}`, v.frames, v.masks, v.tracks, v.segments, v.uri]);
+    const { file, warnings } = data.sources[v.videoId];
+    row("#all", [v.videoId, `${v.width}×${v.height}`, v.frames, v.masks, v.tracks, v.segments, file, warnings.join("; ")]);
   }
   for (const [section, keys] of Object.entries(run.config)) {
     for (const [key, value] of Object.entries(keys)) {
@@ -130,16 +133,34 @@ function showTables() {
 /** @param {string} text */
 const quoted = (text) => (/^[\w./:@%+=-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
 
+/**
+ * The file of a video, and the number of its tracks in each class.
+ * @param {ReportedVideo} video
+ */
+function describe({ id, tracks }) {
+  /** @type {Map<string, number>} */
+  const classes = new Map();
+  for (const track of tracks) {
+    const name = track.checked ?? track.named?.name ?? "object";
+    classes.set(name, (classes.get(name) ?? 0) + 1);
+  }
+  return [data.sources[id].file, ...[...classes].map(([name, n]) => `${name}: ${counted(n, "track")}`)].join(" · ");
+}
+
 function showVideos() {
   const player = new Player(find("#player"));
   const videos = find("#videos", HTMLSelectElement);
-  for (const v of data.videos)
-    videos.append(new Option(`${v.id} (${v.totalFrames} frames, ${counted(v.tracks.length, "track")})`));
+  for (const v of data.videos) {
+    const file = data.sources[v.id].file.replace(/\/$/, "").split("/").at(-1);
+    const name = file === v.id || file?.startsWith(`${v.id}.`) ? file : `${v.id}: ${file}`;
+    videos.append(new Option(`${name} (${v.totalFrames} frames, ${counted(v.tracks.length, "track")})`));
+  }
   /** @param {number} index */
   const show = (index) => {
     const video = data.videos[index];
     if (!video) return;
     videos.selectedIndex = index;
+    find("#source").textContent = describe(video);
     player.show(video, {
       indices: video.frames.map((frame) => frame.index),
       milliseconds: 120,

@@ -226,6 +226,7 @@ class ReviewPageTest {
         browser.type(Keys.ARROW_RIGHT);
         browser.await("#frame", "frame 1 of 0–5");
         assertThat(browser.texts(".track").get(0)).contains("5 frames ✓");
+        browser.await("#source", "object: 2 tracks");
         browser.await("#paths-hint", "A dot marks the end of each path");
         browser.awaitCount("#paths g", 2);
         browser.awaitCount("#objects .now", 1);
