@@ -1,4 +1,4 @@
-# Everything on, in one way or another.
+# Every feature of the chart is enabled.
 nameOverride: flowcut
 fullnameOverride: labelling
 commonLabels:

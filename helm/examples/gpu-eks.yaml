@@ -39,7 +39,7 @@ pools:
     tolerations:
       - {key: nvidia.com/gpu, operator: Exists, effect: NoSchedule}
     autoscaling: {minReplicas: 0, maxReplicas: 16, backlogPerReplica: 3}
-  # Chunks that lost three spot nodes; there is no node while there are none.
+  # Runs chunks that were preempted three times, and scales to zero when idle.
   ondemand:
     enabled: true
     image: *cuda

@@ -68,7 +68,7 @@ pools:
       minReplicas: 0
       maxReplicas: 16
       backlogPerReplica: 3
-  # Chunks that lost three spot nodes; there is no node while there are none.
+  # Runs chunks that were preempted three times, and scales to zero when idle.
   ondemand:
     enabled: true
     image:

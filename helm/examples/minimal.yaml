@@ -1,4 +1,4 @@
-# As little as possible: no service account, no network policy, no disruption budget, nothing registered by the release.
+# A minimal installation: no service account, no network policy, no disruption budget, nothing registered by the release.
 serviceAccount:
   create: false
 networkPolicy:

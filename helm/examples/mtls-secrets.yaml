@@ -1,4 +1,4 @@
-# Temporal by mTLS, encrypted payloads, S3 keys and MLflow: every credential from a Secret that is there already.
+# Temporal by mTLS, encrypted payloads, S3 keys and MLflow: all credentials come from existing Secrets.
 temporal:
   address: flowcut.a1b2c.tmprl.cloud:7233
   namespace: flowcut.a1b2c

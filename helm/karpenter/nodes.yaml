@@ -11,7 +11,7 @@ spec:
     - tags: {karpenter.sh/discovery: my-cluster}
   securityGroupSelectorTerms:
     - tags: {karpenter.sh/discovery: my-cluster}
-  # The default disk of 20 GiB is too small for a worker's cache and models, and the CUDA image lies beside them.
+  # The default disk of 20 GiB is too small for a worker's cache and models, together with the CUDA image.
   blockDeviceMappings:
     - deviceName: /dev/xvda
       ebs: {volumeSize: 150Gi, volumeType: gp3, encrypted: true}

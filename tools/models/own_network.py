@@ -99,5 +99,5 @@ def tokens(path: Path, output: torch.Tensor, size: tuple[int, int]) -> tuple[int
             return patch, output.shape[1]
         if output.ndim == 3 and 0 <= output.shape[1] - rows * columns <= CLASS_TOKENS:
             return patch, output.shape[2]
-    raise BadNetwork(f"{path}: gives {tuple(output.shape)} for a picture of {height}x{width}, which is no grid of tokens; "
+    raise BadNetwork(f"{path}: gives {tuple(output.shape)} for a picture of {height}x{width}, which is not a grid of tokens; "
                      "both sides have to be multiples of the network's patch (--size chooses others)")

@@ -3,7 +3,7 @@
 {{- default .Chart.Name .Values.nameOverride | trunc 63 | trimSuffix "-" -}}
 {{- end -}}
 
-{{/* Name of the release's objects; room is left for the names of pools and jobs behind it. */}}
+{{/* Name of the release's objects; it leaves room for a pool or job name as a suffix. */}}
 {{- define "flowcut.fullname" -}}
 {{- if .Values.fullnameOverride -}}
 {{- .Values.fullnameOverride | trunc 40 | trimSuffix "-" -}}
@@ -49,7 +49,7 @@ app.kubernetes.io/part-of: flowcut
 {{- end -}}
 {{- end -}}
 
-{{/* Pools that are enabled, each with what poolDefaults says where it says nothing; as YAML, by name. */}}
+{{/* The enabled pools, merged with poolDefaults, as a YAML map by name. */}}
 {{- define "flowcut.pools" -}}
 {{- $pools := dict -}}
 {{- range $name, $own := .Values.pools -}}
@@ -61,7 +61,7 @@ app.kubernetes.io/part-of: flowcut
 {{- toYaml $pools -}}
 {{- end -}}
 
-{{/* Not empty for a pool that has workers also when there is nothing to do. */}}
+{{/* Not empty for a pool that keeps workers running while idle. */}}
 {{- define "flowcut.lasting" -}}
 {{- if or (ne .autoscaling.type "keda") (gt (int .autoscaling.minReplicas) 0) -}}yes{{- end -}}
 {{- end -}}
@@ -276,7 +276,7 @@ helm.sh/hook-output-log-policy: hook-failed
 {{- end }}
 {{- end -}}
 
-{{/* The volumes behind them but for the cache: dict root, config (name of the ConfigMap). */}}
+{{/* The volumes for those mounts, except the cache: dict root, config (name of the ConfigMap). */}}
 {{- define "flowcut.volumes" -}}
 - name: config
   configMap:
@@ -351,7 +351,7 @@ capabilities:
   drop: [ALL]
 {{- end -}}
 
-{{/* What pods have in common beside security: service account, pull secrets. */}}
+{{/* Common pod settings other than security: service account, pull secrets. */}}
 {{- define "flowcut.podBasics" -}}
 serviceAccountName: {{ include "flowcut.serviceAccountName" . }}
 automountServiceAccountToken: {{ .Values.serviceAccount.automountToken }}
@@ -392,7 +392,7 @@ spec:
           value: -XX:MaxRAMPercentage=50
       resources:
         requests:
-          # It has to fit into what the workers leave of a node.
+          # The pod must fit on a node next to the workers.
           cpu: 50m
           memory: 768Mi
           ephemeral-storage: 1Gi
@@ -438,7 +438,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
   annotations:
-    # Another configuration is another pod.
+    # Changing the configuration restarts the pod.
     flowcut.io/config: {{ include "flowcut.config" (dict "root" $root "pool" $pool) | sha256sum }}
     {{- if $elastic }}
     {{- /* Karpenter's do-not-disrupt would also keep a spot notice from the worker. */}}

@@ -11,8 +11,8 @@
 {{- /* Without room for added workers the object is paused, since deleting it would also delete those that are running. */}}
 {{- $pause := ternary (dict "autoscaling.keda.sh/paused" "true") (dict) (eq $added 0) }}
 ---
-# Workers beside those that are always there. KEDA starts them for what waits, and takes none away: each ends by itself when it
-# has had nothing to do for a while.
+# Workers in addition to the permanent ones. KEDA starts them for the backlog, and never stops them: each exits when it
+# has been idle for a while.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledJob
 metadata:
@@ -33,7 +33,7 @@ spec:
   successfulJobsHistoryLimit: 3
   failedJobsHistoryLimit: 3
   scalingStrategy:
-    # For queues whose length does not count what is in work.
+    # For queues whose length excludes the tasks in progress.
     strategy: accurate
     pendingPodConditions: [Ready]
   jobTargetRef:
@@ -44,7 +44,7 @@ spec:
     - type: temporal
       name: {{ $queue }}
       metricType: AverageValue
-      # No worker deployment is named: what waits counts for all versions, and a version that never had a worker here has no
+      # No worker deployment is named: the backlog counts for all versions, and a version that never had a worker here has no
       # backlog of its own.
       metadata:
         endpoint: {{ $.Values.temporal.address | quote }}

@@ -14,7 +14,7 @@ data:
     {{- include "flowcut.config" (dict "root" $ "pool" $pool) | nindent 4 }}
 {{- end }}
 ---
-# What commands read: no port of their own, and a cache that ends with them.
+# The configuration of commands, which have no metrics port and a temporary cache.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -2,7 +2,7 @@
 {{- with .Values.temporal.init }}
 {{- if and .enabled (not (include "flowcut.onTemporalCloud" $)) }}
 ---
-# Search attributes, once a release and again at every upgrade: doing it twice is harmless.
+# Registers the search attributes on install and on every upgrade. This is idempotent.
 apiVersion: batch/v1
 kind: Job
 metadata:

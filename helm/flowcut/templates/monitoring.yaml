@@ -39,7 +39,7 @@ metadata:
   {{- include "flowcut.annotations" $ }}
 spec:
   clusterIP: None
-  # A worker that is not ready is the one to look at.
+  # Also scrape workers that are not ready, since they need attention.
   publishNotReadyAddresses: true
   selector:
     {{- include "flowcut.selectorLabels" $ | nindent 4 }}

@@ -12,7 +12,7 @@ spec:
       {{- include "flowcut.selectorLabels" . | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
-    # Nobody talks to a worker but Prometheus (the kubelet's probes are let through by the network).
+    # Only Prometheus connects to workers. The network always allows the kubelet's probes.
     - ports:
         - port: metrics
           protocol: TCP

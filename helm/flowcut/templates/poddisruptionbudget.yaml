@@ -11,13 +11,13 @@ metadata:
   {{- include "flowcut.annotations" $ }}
 spec:
   maxUnavailable: {{ $pool.podDisruptionBudget.maxUnavailable }}
-  # A worker that is not ready does nothing that a disruption could cost.
+  # A worker that is not ready has no work to lose.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       {{- include "flowcut.selectorLabels" $ | nindent 6 }}
       flowcut.io/pool: {{ $name }}
-    # Pods of jobs have no number that a share could be taken of.
+    # The pods of Jobs have no replica count, which a percentage needs.
     matchExpressions:
       - {key: scaledjob.keda.sh/name, operator: DoesNotExist}
 {{- end }}

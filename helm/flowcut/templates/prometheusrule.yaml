@@ -44,8 +44,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: No worker of FlowCut is seen.
-            description: No worker's metrics were read for ten minutes; jobs make no progress.
+            summary: No FlowCut worker is up.
+            description: No worker has been scraped for ten minutes, so jobs are not progressing.
         {{- end }}
         - alert: FlowCutWorkerNotReady
           expr: flowcut_ready == 0
@@ -54,7 +54,7 @@ spec:
             severity: warning
           annotations:
             summary: {{ print "{{ $labels.pod }} is not ready." | quote }}
-            description: {{ print "It has taken no work for " $limits.notReadyMinutes " minutes; /readyz on its metrics port says why: a full disk, or a store that does not answer." | quote }}
+            description: {{ print "It has taken no work for " $limits.notReadyMinutes " minutes; /readyz on its metrics port shows the reason, such as a full disk or an unreachable store." | quote }}
         - alert: FlowCutBacklog
           expr: |
             sum by (task_queue) (rate(temporal_activity_schedule_to_start_latency_seconds_sum[10m]))
@@ -64,7 +64,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ print "Activities of {{ $labels.task_queue }} wait long for a worker." | quote }}
+            summary: {{ print "Activities of {{ $labels.task_queue }} are waiting too long for a worker." | quote }}
             description: {{ print "They waited {{ $value | humanizeDuration }} on average; add workers to the pools that poll the queue." | quote }}
         - alert: FlowCutFailures
           expr: sum by (error_type) (increase(flowcut_failures_total{error_type!="BadInput"}[1h])) > {{ $limits.failuresPerHour }}
@@ -88,8 +88,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ print "{{ $labels.pod }} holds a step that makes no progress." | quote }}
-            description: {{ print "It has reported none for " $limits.stalledMinutes " minutes; a disk or a connection may hang." | quote }}
+            summary: {{ print "{{ $labels.pod }} has a stalled step." | quote }}
+            description: {{ print "The step has reported no progress for " $limits.stalledMinutes " minutes; a disk or a connection may hang." | quote }}
         - alert: FlowCutDeviceFailed
           # The worker exits soon after it has been scraped.
           expr: max_over_time(flowcut_device_failed[1h]) == 1
@@ -104,30 +104,30 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: {{ print "{{ $labels.pod }} has little room at {{ $labels.path }}." | quote }}
+            summary: {{ print "{{ $labels.pod }} is low on disk space at {{ $labels.path }}." | quote }}
             description: {{ print "{{ $value | humanize1024 }}B are free; below 512 MiB the worker takes no work." | quote }}
         - alert: FlowCutDamagedObjects
           expr: sum(increase(flowcut_corrupted_objects_total[1h])) > 0
           labels:
             severity: warning
           annotations:
-            summary: Objects of the store are damaged.
-            description: {{ print "{{ $value | humanize }} in an hour did not match their SHA-256; they are computed again. Look at the store." | quote }}
+            summary: Objects in the artifact store are damaged.
+            description: {{ print "{{ $value | humanize }} in an hour did not match their SHA-256; they are computed again. Check the store." | quote }}
         - alert: FlowCutStoreSlow
           expr: sum(rate(flowcut_s3_retries_total[10m])) > 1
           for: 10m
           labels:
             severity: warning
           annotations:
-            summary: Calls to S3 are retried all the time.
-            description: {{ print "{{ $value | humanize }} a second; the store refuses, is slow, or throttles." | quote }}
+            summary: Many S3 calls are being retried.
+            description: {{ print "{{ $value | humanize }} retries per second; the store is failing, slow or throttling." | quote }}
         - alert: FlowCutTemporalUnreachable
           expr: sum by (pod, pool) (rate(temporal_long_request_failure_total{status_code="UNAVAILABLE"}[5m])) > 0.05
           for: 10m
           labels:
             severity: critical
           annotations:
-            summary: {{ print "{{ $labels.pod }} does not reach Temporal." | quote }}
+            summary: {{ print "{{ $labels.pod }} cannot reach Temporal." | quote }}
             description: Its polls have failed for ten minutes; workers resume when the service is back.
         - alert: FlowCutMemory
           expr: max by (pod, pool) (flowcut_memory_bytes{kind="resident"}) / on (pod, pool) max by (pod, pool) (flowcut_memory_limit_bytes{kind="machine"}) > 0.92
@@ -136,6 +136,6 @@ spec:
             severity: warning
           annotations:
             summary: {{ print "{{ $labels.pod }} is near its memory limit." | quote }}
-            description: {{ print "{{ $value | humanizePercentage }} of it; lower worker.memory or worker.slots, or give it more." | quote }}
+            description: {{ print "{{ $value | humanizePercentage }} of the limit is used; lower worker.memory or worker.slots, or raise the limit." | quote }}
 {{- end }}
 {{- end }}

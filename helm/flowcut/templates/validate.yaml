@@ -1,4 +1,4 @@
-{{- /* What the schema cannot say: refused here in one line each. */ -}}
+{{- /* Checks that the schema cannot express. Each fails with one line. */ -}}
 {{- $pools := include "flowcut.pools" . | fromYaml -}}
 {{- if not $pools -}}
 {{- fail "pools: none is enabled; at least one pool must be" -}}
@@ -16,7 +16,7 @@
 {{- fail (printf "pools.%s.autoscaling: minReplicas %v is above maxReplicas %v" $name $pool.autoscaling.minReplicas $pool.autoscaling.maxReplicas) -}}
 {{- end -}}
 {{- if and $plainForKeda (eq $pool.autoscaling.type "keda") (gt (int $pool.autoscaling.maxReplicas) (int $pool.autoscaling.minReplicas)) -}}
-{{- fail (printf "pools.%s.autoscaling: KEDA speaks TLS to Temporal only with a client certificate or an API key, and would start no worker; name a Secret with both tls.crt and tls.key in temporal.tls.existingSecret (where the service asks for no certificate, any will do)" $name) -}}
+{{- fail (printf "pools.%s.autoscaling: KEDA connects to Temporal over TLS only with a client certificate or an API key, and would start no worker; name a Secret with both tls.crt and tls.key in temporal.tls.existingSecret (where the service asks for no certificate, any will do)" $name) -}}
 {{- end -}}
 {{- if eq $pool.autoscaling.type "hpa" -}}
 {{- if lt (int $pool.autoscaling.minReplicas) 1 -}}
@@ -40,7 +40,7 @@
 {{- end -}}
 {{- end -}}
 {{- if lt (include "flowcut.metricsPort" . | int) 1024 -}}
-{{- fail "config.metrics.port: must be 1024 or more: the probes ask there, and the pods are not root" -}}
+{{- fail "config.metrics.port: must be 1024 or more: the probes use this port, and the pods do not run as root" -}}
 {{- end -}}
 {{- if not (has "cpu" $polled) -}}
 {{- fail "pools: no enabled pool polls the queue cpu; every job needs it" -}}

@@ -183,7 +183,7 @@ def sets_of_files() -> None:
     files, element = spread("gap", lambda t, c: f"a_{t // 2}.ome.tif", channels=1)
     write_set(files, [element])
     (folder / "gap/a_1.ome.tif").unlink()
-    case("gap", planes=[0, 3, 12], times=[0, 1, 16], warning="not beside it: a_1.ome.tif")
+    case("gap", planes=[0, 3, 12], times=[0, 1, 16], warning="missing from its folder: a_1.ome.tif")
     (folder / "renamed.ome.tif").write_bytes((folder / "one/a.ome.tif").read_bytes())
     agree("one/a.ome.tif", given="renamed.ome.tif", **stated)
     stages = [spread("stages", lambda t, c, p=p: f"Pos{p}.ome.tif", first=20 * p) for p in range(2)]

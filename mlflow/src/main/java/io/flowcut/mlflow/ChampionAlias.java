@@ -135,7 +135,7 @@ final class ChampionAlias {
                         held -> held.isAbout(champion) || held.champion().isEmpty())
                 .map(ContestTags::obstacle)
                 .filter(cause -> !cause.isEmpty())
-                .orElse("the training has not scored that version, and it was not validated on the same data");
+                .orElse("the training run has not scored that version, and it was not validated on the same data");
         return notCompared(number, version, obstacle);
     }
 

@@ -211,7 +211,7 @@ final class Push {
 
     private boolean uploaded(MlflowServer.Run run, ArtifactLogged artifact) {
         if (unanswered == UNANSWERED) {
-            note(artifact.file() + ": waits, for the artifacts before it got no answer");
+            note(artifact.file() + ": postponed, because the upload of earlier artifacts got no answer");
             return false;
         }
         Path file = outbox.file(artifact);

@@ -122,7 +122,7 @@ final class ServerConnection implements AutoCloseable {
     HttpUrl.Builder address(String host) {
         HttpUrl base = host.isEmpty() ? url : HttpUrl.parse(url.scheme() + "://" + host + url.encodedPath());
         if (base == null) {
-            throw new TrackingException(name() + ": names the host " + host + ", which is none");
+            throw new TrackingException(name() + ": names the host " + host + ", which is not valid");
         }
         return base.newBuilder();
     }
@@ -191,7 +191,7 @@ final class ServerConnection implements AutoCloseable {
                 throw failure(what, response.code(), answer);
             }
             if (!parse(answer).isObject()) {
-                throw new TrackingException(name() + ": its answer to " + what + " is no JSON");
+                throw new TrackingException(name() + ": its answer to " + what + " is not JSON");
             }
             return answer;
         } catch (IOException e) {

@@ -27,7 +27,7 @@ public final class Restarts {
     /** Continues the workflow as new; does not return. */
     public static void beginAgain(TemporalFailure failure, Object... arguments) {
         LOG.warn(
-                "{}; the job begins again, and reuses what is stored",
+                "{}; the job restarts and reuses stored results",
                 FailureCause.of(failure).message());
         Memos.continueWith(Map.of(Memos.RESTARTS, Integer.toString(count() + 1)), arguments);
     }

@@ -129,7 +129,7 @@ final class AnnotatedSelector {
                     "holds " + set.format().title() + ", not a YOLO, COCO, YouTube-VIS, LabelMe or Pascal VOC dataset");
         }
         if (set.folder().isZipped()) {
-            throw badInput(place, "is a zip, in which training cannot read images; unpack it");
+            throw badInput(place, "is a zip, and training cannot read images from a zip; unpack it");
         }
         Set<String> withMasks = new TreeSet<>(new NaturalOrder());
         set.read((file, label) -> {
@@ -227,7 +227,7 @@ final class AnnotatedSelector {
 
     private FlowCutException needsPrompts(String cause) {
         return badInput(
-                place, cause + "; make mask tracks of them with flowcut label --prompts, and assemble its output");
+                place, cause + "; convert them to mask tracks with flowcut label --prompts, and assemble its output");
     }
 
     /** The frames of each video with their files. In YouTube-VIS a video is a folder. */

@@ -55,7 +55,8 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
         SegmentSelection all = new SegmentSelector(store, files).process(request, progress);
         List<String> warnings = new ArrayList<>(all.warnings());
         warnings.add(Location.of(request.labels())
-                + ": no pseudo-label is confirmed, so all are taught, and the model may learn their mistakes");
+                + ": no pseudo-label is confirmed, so all are used for training, and the model may learn their"
+                + " mistakes");
         return Settings.with(all, Map.of("warnings", warnings));
     }
 

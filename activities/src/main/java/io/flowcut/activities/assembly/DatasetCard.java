@@ -126,7 +126,7 @@ record DatasetCard(
                 .append(kinds())
                 .append(classes())
                 .append(histogram("Length of the videos in frames", side -> side.framesOfVideos))
-                .append(histogram("Frames from one frame of a segment to the next", side -> side.framesBetween))
+                .append(histogram("Gap between the frames of a segment", side -> side.framesBetween))
                 .append(histogram("Objects of a segment", side -> side.objectsOfSegments))
                 .append(histogram("Share of the image that an instance covers", side -> side.shareOfPicture))
                 .append(histogram("Quality score of the instances", side -> side.score));
@@ -156,7 +156,7 @@ record DatasetCard(
                     + ", which dataset.json names.\n\n");
         }
         text.append("## Limits\n\n" + limits() + "The frames are not part of the dataset;");
-        return text + " videos.jsonl says where they lie, and their licence is that of the videos.\n";
+        return text + " videos.jsonl lists their locations. The videos' licence applies to them.\n";
     }
 
     /** Every way in which human annotation came into the labels. */
@@ -216,7 +216,7 @@ record DatasetCard(
                 + row(
                         "confirmed",
                         counts.confirmed(),
-                        "objects; " + counts.heldBack() + " are held back to judge a model")
+                        "objects; " + counts.heldBack() + " are held out to evaluate a model")
                 + row("doubtful", counts.doubtful(), "neither object nor background")
                 + row("refuted", counts.refuted(), "negatives")
                 + "\n![Samples of each kind](" + OutputNames.PSEUDO_LABELS + ")\n\n"

@@ -23,7 +23,8 @@ final class DatasetFiles {
                         .contains(place.name())
                 && isOutput(files, place.parent())) {
             // Its pseudo-labels would pass for ground truth.
-            throw FlowCutException.badInput(place, "is a part of an output of flowcut label; name its folder");
+            throw FlowCutException.badInput(
+                    place, "is part of an output of flowcut label; pass the output folder instead");
         }
         return true;
     }

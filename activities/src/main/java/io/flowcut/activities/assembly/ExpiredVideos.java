@@ -50,11 +50,11 @@ final class ExpiredVideos {
                     .forEach(video -> replaced.add(new Recorded(video.uri(), video.digest())));
         } catch (FlowCutException e) {
             VideoSamples.rethrowUnlessLasting(e, progress);
-            warnings.add("expired videos are not left out, since they cannot be looked for: " + e.getMessage());
+            warnings.add("expired videos are not left out, since their existence cannot be checked: " + e.getMessage());
         }
         if (!videos.isEmpty() && videos.stream().allMatch(this::contains)) {
             List<String> causes = videos.stream().map(this::cause).distinct().toList();
-            warnings.add("no video of these labels is found, so a training needs them back in their place: "
+            warnings.add("no video of these labels was found; restore the videos before training: "
                     + FolderListing.some(causes, NAMED));
             gone.clear();
             replaced.clear();

@@ -84,14 +84,14 @@ final class GivenSplit {
                             > 1
                     && byName.values().stream().map(Entry::names).distinct().count() > 1) {
                 warnings.add(named
-                        + ": the split that it lists is not used, since one side has none of its labelled images");
+                        + ": the split that it lists is not used, since its training or validation split has no"
+                        + " labelled images");
             }
         }
         List<String> others =
                 images.stream().filter(this::leavesOut).map(Location::name).toList();
         if (!others.isEmpty()) {
-            warnings.add(
-                    named + ": left out, since they are on no side of its split: " + FolderListing.some(others, 3));
+            warnings.add(named + ": left out, since they are in none of its splits: " + FolderListing.some(others, 3));
         }
     }
 

@@ -94,7 +94,8 @@ record TrainingDataset(Storage storage) {
                 .filter(video -> Split.TEST.equals(video.split()))
                 .map(IndexedVideo::videoId)
                 .toList();
-        String testSplit = "a test split is neither trained nor validated on, so these are left out with their copies: "
+        String testSplit = "a test split is not used for training or validation, so these videos and their"
+                + " copies are left out: "
                 + FolderListing.some(tests, NAMED);
         if (!tests.isEmpty()) {
             warnings.add(testSplit);
@@ -129,8 +130,8 @@ record TrainingDataset(Storage storage) {
                     .count()));
         } else if (train.videos.stream()
                 .anyMatch(video -> Split.VAL.equals(video.video().split()))) {
-            warnings.add("images of a given validation side are trained on, since "
-                    + (request.config().valShare() == 0 ? "assembly.valShare is 0" : "no other side was given"));
+            warnings.add("images of a given validation split are used for training, since "
+                    + (request.config().valShare() == 0 ? "assembly.valShare is 0" : "no other split was given"));
         }
 
         EvidenceWriter evidence = new EvidenceWriter();

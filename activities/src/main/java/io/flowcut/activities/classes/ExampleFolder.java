@@ -92,7 +92,7 @@ public final class ExampleFolder {
             }
             LOG.warn("{}: {}", folder, cause);
         } else if (!any) {
-            LOG.warn("{}: no image lies directly in this folder, so it gives no examples", folder);
+            LOG.warn("{}: this folder contains no images at its top level, so it gives no examples", folder);
         }
     }
 

@@ -322,7 +322,7 @@ public final class CollectionMerge {
         }
         if (!unrecorded.isEmpty()) {
             String text = "replaced the labels of " + Markdown.count(unrecorded.size(), "video")
-                    + " whose earlier settings were others, or are not known";
+                    + " whose earlier settings were different or unknown";
             warnings.add(Warning.ofVideos(Warning.REPLACED, text, unrecorded));
         }
         List<String> skipped = failures.stream()
@@ -340,10 +340,10 @@ public final class CollectionMerge {
                             + ", so their tracks were read back from the labels"));
         }
         if (mixesClusters()) {
-            warnings.add(
-                    Warning.ofOutput(
-                            Warning.OTHER_CLUSTERS,
-                            "the new tracks were clustered by themselves, so a cluster's name means something else in the earlier videos"));
+            warnings.add(Warning.ofOutput(
+                    Warning.OTHER_CLUSTERS,
+                    "the new tracks were clustered separately, so the cluster names do not match those"
+                            + " of the earlier videos"));
         }
         return warnings;
     }

@@ -134,10 +134,10 @@ public final class OutputSnapshot {
 
     private ArtifactRef findOutcomes() {
         summary();
-        OutputManifest manifest = run.orElseThrow(
-                () -> FlowCutException.badInput(
-                        root,
-                        "the artifacts of its labels are not there; run flowcut label again, or name their store with --set storage.uri=..."));
+        OutputManifest manifest = run.orElseThrow(() -> FlowCutException.badInput(
+                root,
+                "the artifacts of its labels are missing; run flowcut label again, or name their store"
+                        + " with --set storage.uri=..."));
         MovedVideos places = StoredSummary.places(files, root);
         return new Outcomes(store).replace(manifest.found(), video -> {
             String before = video.info().source().uri();
@@ -325,7 +325,7 @@ public final class OutputSnapshot {
         } catch (FlowCutException e) {
             FileSystem.rethrowUnlessOfFile(e);
             // Writing the labels anew is how a damaged file is repaired.
-            LOG.warn("{}; the classes are numbered anew", e.getMessage());
+            LOG.warn("{}; the classes are renumbered", e.getMessage());
             return List.of();
         }
     }

@@ -508,13 +508,13 @@ public final class CheckedTracks {
 
     private Optional<String> whyUnapplied(String name, Video video) {
         if (video.equals(Video.UNKNOWN)) {
-            return Optional.of("nothing tells which video they were made on; import their CVAT file again");
+            return Optional.of("it is unknown which video they belong to; import their CVAT file again");
         }
         if (Collections.disjoint(appliedDigests, video.digests())) {
             return Optional.of("no labelled video has the content that " + video.uri() + " had");
         }
         return partlyUnshown.contains(name)
-                ? Optional.of("some lie outside of what is labelled of " + video.uri())
+                ? Optional.of("some are outside the labelled part of " + video.uri())
                 : Optional.empty();
     }
 }

@@ -158,11 +158,11 @@ public record DoubtFinder(
             case NO_TRACKS, UNEXPLAINED_CHANGE ->
                 "If objects are missing, try " + untried(remedies.forMissingObjects());
             case FEWER_THAN_COUNT ->
-                "Check --count, which holds for each region. If it is right, try "
+                "Check --count, which applies to each region. If it is right, try "
                         + untried(remedies.forMissingObjects());
             case SHORT_TRACKS -> "If objects get several tracks, try " + untried(remedies.forFragments());
             case MOTIONLESS_TRACKS ->
-                "If these are no objects, try " + untried(List.of(Remedy.MOVING_ONLY, Remedy.IGNORE));
+                "If these are not objects, try " + untried(List.of(Remedy.MOVING_ONLY, Remedy.IGNORE));
             case LOW_SCORES, UNSTEADY_MASKS -> "If the masks are wrong, try " + untried(remedies.forPoorMasks());
         };
     }

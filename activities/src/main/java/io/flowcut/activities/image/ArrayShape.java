@@ -79,7 +79,7 @@ final class ArrayShape {
                         + List.of("channels", "slices", "times").get("CZT".indexOf(order.charAt(i))))
                 .collect(Collectors.joining(" of "));
         return guessed
-                ? Optional.of(this + " does not name all axes as T, Z or C, and is taken for " + taken)
+                ? Optional.of(this + " does not name all axes as T, Z or C, and is read as " + taken)
                 : Optional.empty();
     }
 

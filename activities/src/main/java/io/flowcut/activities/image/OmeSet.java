@@ -99,7 +99,7 @@ public final class OmeSet {
     /** Why nothing tells which of its pages are frames. */
     Optional<String> refusal() {
         if (!own.metadataFile().isEmpty() && metadata.series().isEmpty()) {
-            return Optional.of("its metadata, which tell channels from frames, lie in " + own.metadataFile()
+            return Optional.of("the metadata that distinguish channels from frames are stored in " + own.metadataFile()
                     + "; put that file beside it");
         }
         if (!series.runs().isEmpty() && series.runs().stream().noneMatch(this::isHere)) {
@@ -174,7 +174,7 @@ public final class OmeSet {
         });
         if (!missing.isEmpty()) {
             String more = missing.size() > 1 ? " and " + (missing.size() - 1) + " more" : "";
-            warnings.add("of its set of OME files, these are not beside it: " + missing.get(0) + more);
+            warnings.add("these files of its OME set are missing from its folder: " + missing.get(0) + more);
         }
         return pages;
     }

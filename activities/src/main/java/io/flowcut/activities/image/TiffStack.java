@@ -261,7 +261,7 @@ public final class TiffStack {
     public Optional<String> guess() {
         boolean appended = axes.planes() > 1 && pages.size() > axes.planes();
         String further = "the " + (pages.size() - axes.planes()) + " pages after the " + axes.planes()
-                + " that it declares are taken for further frames, although they may be another series";
+                + " that it declares are read as further frames, although they may be another series";
         return shape.flatMap(ArrayShape::guess).or(() -> Optional.of(further).filter(any -> appended));
     }
 

@@ -45,7 +45,7 @@ public record EarlierBatches(
                     published.partsOlderThan(manifest.get().modifiedAtTheLatest()));
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
-            LOG.warn("{}; all parts are written anew", e.getMessage());
+            LOG.warn("{}; all parts are written again", e.getMessage());
             return NONE;
         }
     }

@@ -109,7 +109,8 @@ public final class Architectures {
             }
         }
         throw missingModel(
-                folder.path(), card.file() + " is no network for " + card.kind().word());
+                folder.path(),
+                card.file() + " is not a network for " + card.kind().word());
     }
 
     /**

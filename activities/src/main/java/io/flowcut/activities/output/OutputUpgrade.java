@@ -256,7 +256,7 @@ final class OutputUpgrade {
                     .equals(recorded.videos());
         } catch (IOException e) {
             throw FlowCutException.badInput(
-                    root, "run.json is not that of flowcut label: " + FlowCutException.oneLine(e.getMessage()));
+                    root, "run.json was not written by flowcut label: " + FlowCutException.oneLine(e.getMessage()));
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.LOST_ARTIFACT);
             // A manifest whose outcomes are gone is of no use, whichever folder it belongs to.

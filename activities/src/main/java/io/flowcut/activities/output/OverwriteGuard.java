@@ -156,7 +156,7 @@ public record OverwriteGuard(FileSystem files, Location folder, boolean replace)
     }
 
     private static void refuseFile(FileSystem.Entry file) {
-        refuse(file.location(), "is in the way, and FlowCut did not write it for this result");
+        refuse(file.location(), "already exists, and FlowCut did not write it for this result");
     }
 
     private static void refuse(Location place, String cause) {

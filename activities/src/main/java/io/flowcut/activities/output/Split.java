@@ -357,7 +357,7 @@ public final class Split {
         }
         if (unread > 0) {
             LOG.warn(
-                    "{} cannot be read, so copies of them may lie on both sides of the split",
+                    "{} cannot be read, so copies of them may be in both the training and the validation split",
                     Markdown.count(unread, "video"));
         }
         return links;

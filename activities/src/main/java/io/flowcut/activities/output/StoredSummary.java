@@ -278,7 +278,7 @@ public record StoredSummary(
             try (InputStream in = opened) {
                 return Optional.of(parse(in, file));
             } catch (JsonProcessingException e) {
-                LOG.warn("{} is not that of flowcut label, and says nothing about earlier videos", file);
+                LOG.warn("{} was not written by flowcut label, and says nothing about earlier videos", file);
                 return Optional.empty();
             } catch (IOException e) {
                 throw FlowCutException.storage(file, "cannot be read: " + e.getMessage(), e);
@@ -321,7 +321,7 @@ public record StoredSummary(
         } catch (IOException e) {
             String cause = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
             String first = String.valueOf(cause).lines().findFirst().orElse("");
-            throw FlowCutException.badInput(folder, "run.json is not that of flowcut label: " + first);
+            throw FlowCutException.badInput(folder, "run.json was not written by flowcut label: " + first);
         }
     }
 }

@@ -82,7 +82,7 @@ final class Timeline {
         int[] frames = restarts.build().toArray();
         if (frames.length > 0) {
             warnings.add("the time stamps start again at " + named(frames)
-                    + ", as in joined files; the parts count as following each other without a pause");
+                    + ", as in joined files; the parts are treated as consecutive");
         }
         return steps;
     }
@@ -115,7 +115,7 @@ final class Timeline {
         if (frames.length > 0) {
             warnings.add(String.format(
                     Locale.ROOT,
-                    "the time stamps skip %.1f seconds at %s, which count as time that passed",
+                    "the time stamps skip %.1f seconds at %s, which count as elapsed time",
                     steps[frames[0] - 1] * tick,
                     named(frames)));
         }

@@ -272,7 +272,7 @@ class AssemblyTest {
         assertThat(assemble("out", NO_VAL, labels).warnings())
                 .singleElement()
                 .asString()
-                .contains("no video of these labels is found", "/videos/v.mp4");
+                .contains("no video of these labels was found", "/videos/v.mp4");
         assertThat(sides("out")).containsOnlyKeys("v");
     }
 
@@ -484,7 +484,7 @@ class AssemblyTest {
         Files.writeString(run, Files.readString(run).replace("digests", "digest"));
         assertBad(labels, "run.json", "digests");
         Files.writeString(run, "[]");
-        assertBad(labels, "run.json", "is not that of flowcut label");
+        assertBad(labels, "run.json", "was not written by flowcut label");
     }
 
     private void assertBad(String labels, String file, String cause) {

@@ -237,7 +237,7 @@ class ConfirmedLabelsTest {
         AssemblyResult all = assemble(storage, labels, labels("empty"));
 
         assertThat(all.warnings())
-                .anyMatch(warning -> warning.contains("no pseudo-label is confirmed, so all are taught"));
+                .anyMatch(warning -> warning.contains("no pseudo-label is confirmed, so all are used for training"));
         assertThat(all.train().segments()).isEqualTo(FRAMES);
         assertThat(folder.resolve("out/evidence.jsonl")).doesNotExist();
     }

@@ -100,7 +100,7 @@ class FrameKindsTest {
         }
         VideoInfo info = probe();
         assertThat(info.width()).isEqualTo(96);
-        assertThat(info.warnings()).singleElement().asString().contains("turned in different ways");
+        assertThat(info.warnings()).singleElement().asString().contains("different camera orientations");
         assertThat(read(info, 2).width()).isEqualTo(96);
     }
 

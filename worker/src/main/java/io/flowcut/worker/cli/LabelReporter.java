@@ -141,7 +141,7 @@ record LabelReporter(Terminal terminal, OutputOptions output) {
                 .map(one -> one.getKey() + " " + one.getValue())
                 .collect(Collectors.joining(", "));
         return "named by " + classes.namedBy() + ": " + (used.isEmpty() ? "no track" : used)
-                + (classes.leftOut() > 0 ? "; " + count(classes.leftOut(), "track") + " of no class left out" : "");
+                + (classes.leftOut() > 0 ? "; " + count(classes.leftOut(), "track") + " without a class left out" : "");
     }
 
     private static String count(long number, String unit) {

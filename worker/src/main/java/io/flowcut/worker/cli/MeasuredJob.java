@@ -43,7 +43,7 @@ record MeasuredJob(Path file, JsonNode run) {
             throw FlowCutException.badInput(file, "cannot be read: " + e.getMessage());
         }
         if (measured.frames() < 1 && measured.run.has("appended")) {
-            throw FlowCutException.badInput(file, "its last job has added no video, so it has measured nothing");
+            throw FlowCutException.badInput(file, "its last job added no video, so it has no timings");
         }
         if (measured.frames() < 1 || measured.run.path("seconds").asDouble() <= 0) {
             throw FlowCutException.badInput(file, "is not the run.json of a finished labelling run");

@@ -96,7 +96,7 @@ record NetworkChecks(FlowCutConfig config, ModelCache cache) {
             all.put(name, () -> {
                 ModelFolder model = cache.find(name);
                 if (model.card().kind() == ModelCard.Kind.TRAINING) {
-                    return "not measured: these are weights to start a training from";
+                    return "not measured: these are initial weights for training";
                 }
                 if (model.engine() == ModelFolder.Engine.PYTHON) {
                     return "not measured: it "

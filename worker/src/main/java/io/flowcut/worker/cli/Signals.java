@@ -63,7 +63,8 @@ final class Signals {
     static final class GraceLimit implements AutoCloseable {
         /** What is said of a worker that could neither finish its steps nor hand them back. */
         static final String TOO_LATE =
-                "flowcut: worker stopped before all running steps had ended; they go on elsewhere after their heartbeat timeout";
+                "flowcut: worker stopped before all running steps had ended; they are retried on another worker"
+                        + " after their heartbeat timeout";
 
         private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(1, Daemons.named("grace"));
         private volatile OptionalInt exitCode = OptionalInt.empty();

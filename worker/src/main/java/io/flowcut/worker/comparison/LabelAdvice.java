@@ -36,7 +36,7 @@ record LabelAdvice(Optional<Double> agreement, double steadiness, Optional<Doubl
             return advice(Advice.LABELS, "they have a person's work, which the model's labels lack");
         }
         if (agreement.isEmpty()) {
-            return advice(Advice.LABELS, "no confirmed track was held back to judge the model on");
+            return advice(Advice.LABELS, "no confirmed track was held back to evaluate the model on");
         }
         if (disagrees()) {
             return advice(Advice.LABELS, "the model does not reproduce the held-back tracks");
@@ -58,7 +58,7 @@ record LabelAdvice(Optional<Double> agreement, double steadiness, Optional<Doubl
     /** For a video of which a sample has at most some parts. */
     Advice ofUnlabelled(boolean unlike, boolean modelPassed) {
         if (unlike) {
-            return advice(Advice.NEITHER, "it is unlike what the model learned from");
+            return advice(Advice.NEITHER, "it differs from the model's training data");
         }
         if (disagrees() || !modelPassed) {
             return advice(Advice.NEITHER, "the model does not reproduce the held-back tracks");
@@ -68,7 +68,7 @@ record LabelAdvice(Optional<Double> agreement, double steadiness, Optional<Doubl
                     Advice.NEITHER,
                     steadiness == 0 ? "the model finds nothing in it" : "the model's tracks are unsteady");
         }
-        return advice(Advice.PREDICTED, "it is like what the model learned from, and its tracks are steady");
+        return advice(Advice.PREDICTED, "it is similar to the model's training data, and its tracks are steady");
     }
 
     private boolean disagrees() {

@@ -175,7 +175,7 @@ public final class PythonPinning {
         List<String> classes = card.takesWords() ? words() : usable(card.names());
         if (classes.isEmpty()) {
             throw FlowCutException.config(
-                    detector.model() + ": it has no CLASSES, so --classes must give the words to look for");
+                    detector.model() + ": it has no CLASSES, so --classes must give the text prompts");
         }
         PythonModel python = new PythonModel(
                 classes,

@@ -54,7 +54,7 @@ public final class PendingCorrections {
             WaitingObjects waiting = new WaitingObjects(storage.files(), output.root());
             if (waiting.count() > 0) {
                 notes.accept(
-                        out + ": marked objects that wait for propagation: " + waiting.count()
+                        out + ": marked objects waiting for propagation: " + waiting.count()
                                 + "; the labels lack them, and their frames are not complete until flowcut review --serve has finished them");
             }
             return waiting.count();

@@ -66,7 +66,7 @@ record TaskVideos(String out, Map<String, VideoResult> videos, ToDoubleBiFunctio
         }
         if (found.isEmpty()) {
             String all = tasks.stream().map(CvatTask::toString).collect(Collectors.joining(", "));
-            String remedy = "; say by --video which one it is: " + listed();
+            String remedy = "; specify the video with --video: " + listed();
             throw badInput(out, "none of its videos is known as that of " + all + remedy);
         }
         return found;

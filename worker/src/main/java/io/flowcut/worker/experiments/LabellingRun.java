@@ -97,7 +97,7 @@ public record LabellingRun(OutputSummary summary, Location out) implements Finis
                                         + Markdown.duration(summary.gpu().seconds()) + " on the GPU queue"
                                 : "");
         String found =
-                "FlowCut found %s in %s of %s, and doubts the labels of %s. The labels are in %s, and the artifact `report.html` shows them."
+                "FlowCut found %s in %s of %s, and the labels of %s may be wrong. The labels are in %s, and the artifact `report.html` shows them."
                         .formatted(
                                 Markdown.count(counts.tracks(), "track"),
                                 Markdown.count(counts.frames(), "frame"),

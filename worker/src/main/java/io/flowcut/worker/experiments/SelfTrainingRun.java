@@ -156,7 +156,7 @@ public final class SelfTrainingRun {
                         + " The metrics `check/*` say how good the model is, and the artifact `comparison.png` shows both labels.\n"
                         + "\n- The first labels: ";
         return beginning + folder.apply(SelfTrainStage.LABEL)
-                + "\n- The training, with the model: " + folder.apply(SelfTrainStage.TRAIN)
+                + "\n- The training run and its model: " + folder.apply(SelfTrainStage.TRAIN)
                 + "\n- The model's labels: " + folder.apply(SelfTrainStage.PREDICT);
     }
 

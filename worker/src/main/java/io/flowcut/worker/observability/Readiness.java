@@ -71,7 +71,7 @@ final class Readiness implements AutoCloseable {
         Round round = last;
         List<String> lines = new ArrayList<>();
         if (draining) {
-            lines.add("draining: the worker stops");
+            lines.add("draining: the worker is stopping");
         }
         lines.addAll(round.troubles());
         if (System.nanoTime() - round.nanos() > STALE.toNanos()) {

@@ -15,7 +15,7 @@ public final class FolderInUse extends FlowCutException {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     FolderInUse(Location folder) {
-        super(ErrorType.STORAGE, folder + ": another run is at work in this folder");
+        super(ErrorType.STORAGE, folder + ": another run is using this folder");
     }
 
     /** Repeats an attempt for as long as it finds its folder in use, and throws that at the end of the patience. */

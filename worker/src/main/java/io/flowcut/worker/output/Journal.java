@@ -134,7 +134,8 @@ public final class Journal implements AutoCloseable {
         if (all.stream().noneMatch(entry -> entry.writer().equals(writer) && entry.holdsTurn())) {
             throw FlowCutException.storage(
                     root,
-                    "another writer has taken it while this process stood still, or its listing lacks a file that was just written",
+                    "another writer has taken it while this process was suspended, or its listing lacks a file"
+                            + " that was just written",
                     null);
         }
         return all.stream().filter(entry -> !entry.writer().equals(writer)).toList();

@@ -63,7 +63,7 @@ public record KeptArena(FileSystem files, Location root) {
             return List.of();
         }
         String differs = own + " differs from " + named(job).orElseThrow()
-                + ", and is kept; export takes it unless you give --arena";
+                + ", and is kept; export uses it unless you pass --arena";
         if (firstKept.isEmpty() || !job.dataset().append()) {
             return List.of(Warning.ofOutput(Warning.OTHER_ARENA, differs));
         }

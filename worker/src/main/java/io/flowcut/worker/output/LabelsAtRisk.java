@@ -129,7 +129,8 @@ public final class LabelsAtRisk {
         return ids.isEmpty()
                 ? Optional.empty()
                 : Optional.of("the job would remove the labels of " + Markdown.count(ids.size(), "video")
-                        + " that its inputs lack (" + CollectionChanges.firstOf(ids) + "), which --append would keep");
+                        + " missing from its inputs (" + CollectionChanges.firstOf(ids)
+                        + "), which --append would keep");
     }
 
     /** The first of the videos that the output has already and that would lose labels. */

@@ -31,7 +31,7 @@ public final class SummaryReader {
             try (InputStream in = opened) {
                 return OutputFormat.readSummary(in, file, OutputSummary.class, OutputSummary.Video.class, 1);
             } catch (IOException e) {
-                throw FlowCutException.badInput(file, "not that of flowcut label: " + e.getMessage());
+                throw FlowCutException.badInput(file, "not written by flowcut label: " + e.getMessage());
             }
         });
     }

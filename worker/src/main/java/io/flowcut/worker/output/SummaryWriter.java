@@ -258,7 +258,7 @@ final class SummaryWriter {
 
     private String likelyCause(DatasetResult result) {
         if (result.classes().filter(classes -> classes.leftOut() > 0).isPresent()) {
-            return "tracks that are none of the classes were left out, which classes.keepUnnamed=true keeps";
+            return "tracks that match no class were left out; set classes.keepUnnamed=true to keep them";
         }
         PipelineConfig pipeline = config.pipeline();
         return ProposerTraits.requestedBy(pipeline).stream()

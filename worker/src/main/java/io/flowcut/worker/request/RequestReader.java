@@ -44,6 +44,6 @@ final class RequestReader {
         List<Reference> path = cause instanceof JsonMappingException mapping ? mapping.getPath() : List.of();
         String place = path.isEmpty() ? "request" : path.get(0).getFieldName();
         String example = "{\"inputs\": [\"/videos\"], \"output\": \"/labels\"}";
-        return FlowCutException.config(place + ": not of the right kind; expected such as " + example, thrown);
+        return FlowCutException.config(place + ": has the wrong type; expected a value such as " + example, thrown);
     }
 }

@@ -56,7 +56,7 @@ record WarmStart(FileSystem files, Location root) {
             return training.at("/config/network/backbone").asText().equals(NetworkConfig.SCENE)
                     && !training.at("/rounds/0/data/digest").asText().equals(dataset);
         } catch (IOException e) {
-            throw FlowCutException.badInput(root, SUMMARY + " is damaged; remove this folder to learn anew");
+            throw FlowCutException.badInput(root, SUMMARY + " is damaged; remove this folder to train from the start");
         }
     }
 }

@@ -115,7 +115,7 @@ public final class SelectionOutput {
         if (choice.clips().size() < asked.clips()) {
             warnings.add(
                     0,
-                    "the footage has room for only "
+                    "the footage is only long enough for "
                             + Markdown.count(choice.clips().size(), "clip") + " of the " + asked.clips()
                             + " that were asked for");
         }

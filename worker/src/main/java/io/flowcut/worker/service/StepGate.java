@@ -116,7 +116,7 @@ final class StepGate extends WorkerInterceptorBase {
     private ActivityOutput run(ActivityExecutionContext context, ActivityInput input, Supplier<ActivityOutput> work) {
         ActivityInfo step = context.getInfo();
         if (own.isPresent() && !own.get().has(step, input.getArguments())) {
-            throw refuse(context, "waits for a worker; a command on this queue works only at its own job");
+            throw refuse(context, "waits for a worker; a command on this queue runs only its own job");
         }
         Optional<JobContext> job = JobContexts.of(input.getHeader(), context.getWorkflowClient());
         Supplier<ActivityOutput> inJob = job.isPresent() ? () -> job.get().during(work) : work;
@@ -157,7 +157,7 @@ final class StepGate extends WorkerInterceptorBase {
     private ApplicationFailure refuseOtherStore(ActivityExecutionContext context, JobContext job) {
         String ownStore = store.location().toString();
         String other = ownStore.equals(job.store())
-                ? "another store under that name, as where a disk is not shared or was emptied"
+                ? "another store under that name, for example because a disk is not shared or was emptied"
                 : "the store " + ownStore;
         if (isNews(job.storeId())) {
             LOG.warn(

@@ -61,7 +61,7 @@ final class WorkerReadiness implements AutoCloseable {
 
     private synchronized void suspend(String why) {
         if (trouble.isEmpty()) {
-            log.warn("not ready, takes no work: {}", why);
+            log.warn("not ready, so no work is accepted: {}", why);
             trouble = Optional.of(why);
             workers.suspend();
             probeLater();

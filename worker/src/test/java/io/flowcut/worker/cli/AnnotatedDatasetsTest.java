@@ -300,7 +300,7 @@ class AnnotatedDatasetsTest extends CommandTest {
                     .doesNotContain("d.jpg");
         }
         assertThat(json("0.1/val.json").get("videos")).hasSize(1);
-        assertThat(out.toString()).contains("a test split is neither trained nor validated on");
+        assertThat(out.toString()).contains("a test split is not used for training or validation");
     }
 
     @Test
@@ -381,7 +381,7 @@ class AnnotatedDatasetsTest extends CommandTest {
         text("own/run.json", "{}");
         text("own/annotations.json", "{}");
 
-        assertThat(refusal("own/annotations.json")).contains("name its folder");
+        assertThat(refusal("own/annotations.json")).contains("pass the output folder instead");
         assertThat(refusal("boxes")).contains("boxes: has no masks", "flowcut label --prompts");
         assertThat(refusal("tracks")).contains("holds MOTChallenge text", "flowcut label --prompts");
         assertThat(refusal("alone")).contains("its images were not found", "a.txt");
@@ -421,7 +421,7 @@ class AnnotatedDatasetsTest extends CommandTest {
 
         assertThat(json("dataset/train.json").findValuesAsText("source_video")).containsExactly("one", "two");
         assertThat(json("dataset/val.json").findValuesAsText("source_video")).containsExactly("three");
-        assertThat(out.toString().contains("on no side of its split: four.jpg")).isEqualTo(!statement.equals("COCO"));
+        assertThat(out.toString().contains("in none of its splits: four.jpg")).isEqualTo(!statement.equals("COCO"));
     }
 
     @Test

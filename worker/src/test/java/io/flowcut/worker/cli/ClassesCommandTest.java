@@ -216,7 +216,7 @@ class ClassesCommandTest extends CommandTest {
                         .getRaster()
                         .getSample(40, 25, 0))
                 .isZero();
-        assertThat(out.toString()).contains("named by colours: blue 1; 1 track of no class left out");
+        assertThat(out.toString()).contains("named by colours: blue 1; 1 track without a class left out");
         assertThat(json("out/run.json").get("classes").toString())
                 .isEqualTo("{\"namedBy\":\"colours\",\"tracks\":{\"green\":0,\"blue\":1},\"leftOut\":1}");
 

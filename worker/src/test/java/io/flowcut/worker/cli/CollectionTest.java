@@ -190,7 +190,7 @@ class CollectionTest extends CommandTest {
 
         assertThat(label("videos", "--append", "--set", "storage.uri=" + path("other")))
                 .isNotZero();
-        assertThat(err.toString()).contains("lie in another store; name " + path("out/.flowcut/artifacts"));
+        assertThat(err.toString()).contains("are in another store; set it to " + path("out/.flowcut/artifacts"));
         labelled("videos", "--append");
         assertThat(out.toString()).contains("added 0 videos, replaced 0 and kept 2");
         Files.move(touched, Files.createDirectory(folder.resolve("moved")).resolve("a.mp4"));

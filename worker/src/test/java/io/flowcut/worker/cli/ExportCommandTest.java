@@ -114,6 +114,6 @@ class ExportCommandTest extends CommandTest {
         succeed("export", path("long"), "--format=davis", "--out", path("again"), "--replace");
         succeed("export", path("short"), "--format=davis", "--out", path("again"), "--replace");
         assertThat(folder.resolve("again/pen").toFile().list()).containsExactlyInAnyOrder("0.png", "own.png");
-        assertThat(err.toString()).contains("not of this export: pen/own.png, tank/");
+        assertThat(err.toString()).contains("not part of this export: pen/own.png, tank/");
     }
 }

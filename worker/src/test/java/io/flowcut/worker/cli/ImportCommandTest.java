@@ -211,7 +211,7 @@ class ImportCommandTest extends CommandTest {
                 "nameless.xml",
                 xml -> TRACK.matcher(xml.replaceAll("<name>seed.*?</name>", "")).replaceAll(""));
         assertThat(importInto("labels", "nameless.xml")).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).contains("say by --video which one it is: " + other + ", " + VIDEO);
+        assertThat(err.toString()).contains("specify the video with --video: " + other + ", " + VIDEO);
     }
 
     @Test

@@ -121,7 +121,7 @@ class SameNameTest extends CommandTest {
         for (int run = 0; run < 2; run++) {
             succeed("label", path("videos/day2"), "--out", path("fresh"), "--set", "features.model=motion");
             assertThat(checked("fresh")).isEmpty();
-            assertThat(warnings("fresh")).contains("checked/cam.json").contains("nothing tells which video");
+            assertThat(warnings("fresh")).contains("checked/cam.json").contains("it is unknown which video");
         }
         assertThat(json("fresh/checked/cam.json").get("tracks")).hasSize(1);
     }

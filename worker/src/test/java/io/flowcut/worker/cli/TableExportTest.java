@@ -148,7 +148,7 @@ class TableExportTest extends CommandTest {
         assertThat(column("tracks", "unit")).containsExactly("um");
         assertThat(column("tracks", "time_source")).containsExactly("file");
         assertThat(column("tracks", "scale_source")).containsExactly("file");
-        assertThat(err.toString()).contains("well: its times and scale are as an earlier release read them");
+        assertThat(err.toString()).contains("well: its timestamps and scale come from an earlier release");
         assertThat(export("--scale", "1px")).isZero();
         assertThat(numbers("positions", "x")).containsExactly(20, 80, 180);
     }
@@ -162,7 +162,7 @@ class TableExportTest extends CommandTest {
         labels("cage", new Track(1, 1, List.of(new TrackMask(0, diagonal, 1), new TrackMask(1, upright, 1))));
         assertThat(export()).isZero();
         assertThat(numbers("positions", "orientation")).containsExactly(45, 90);
-        assertThat(err.toString()).contains("cage: the frames have no times, and count as 25 a second");
+        assertThat(err.toString()).contains("cage: the frames have no timestamps, so 25 frames per second is assumed");
         assertThat(column("tracks", "time_source")).containsExactly("assumed");
         assertThat(column("tracks", "scale_source")).containsExactly("pixels");
     }

@@ -140,7 +140,7 @@ class FixedCameraRunTest {
     void forcedOnAMovingCameraItSaysWhatToTry() throws IOException {
         assertThat(label(12, FixedCameraRunTest::panning, "--set", "fixed.camera=always")
                         .out())
-                .contains("warning: clip: background subtraction finds no objects before a quiet background");
+                .contains("warning: clip: background subtraction finds no objects in front of a static background");
     }
 
     @Test

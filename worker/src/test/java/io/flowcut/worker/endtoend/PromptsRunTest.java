@@ -269,6 +269,6 @@ class PromptsRunTest {
         Outputs.Run run = label(clip, "--prompts", boxes.toString(), "--start", "3f", "--quiet");
 
         assertThat(run.exitCode()).isEqualTo(1);
-        assertThat(run.err().lines()).last().asString().contains("clip.txt", "none lies in the range from 3 to 6");
+        assertThat(run.err().lines()).last().asString().contains("clip.txt", "none is in the range from 3 to 6");
     }
 }

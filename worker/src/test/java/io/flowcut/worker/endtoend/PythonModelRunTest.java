@@ -176,7 +176,7 @@ class PythonModelRunTest {
 
     @Test
     void aModelThatCannotWorkIsRefusedInOneLineBeforeTheOutputIsTouched() throws IOException {
-        assertThat(label(model).err()).contains("--classes must give the words");
+        assertThat(label(model).err()).contains("--classes must give the text prompts");
         assertThat(label(folder.resolve("other.py")).err()).contains("other.py: no such file");
         assertThat(label(model, "--classes=cat", "--set=detector.sha256=" + "0".repeat(64))
                         .err())

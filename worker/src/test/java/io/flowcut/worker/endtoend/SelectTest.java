@@ -87,7 +87,7 @@ class SelectTest {
                 .as("gc keeps the scans, and another budget needs no others")
                 .isEqualTo(stored);
         assertThat(rows()).hasSize(3);
-        assertThat(larger.get("warnings").toString()).contains("room for only 3 clips");
+        assertThat(larger.get("warnings").toString()).contains("only long enough for 3 clips");
 
         Path tuesday = recording("tuesday.mp4", 0);
         Files.writeString(monday.resolveSibling("broken.mp4"), "no video");

@@ -149,7 +149,8 @@ class FlowCutPluginTest {
 
             // No request removes labels or overwrites files unless it says so.
             Files.move(videos(0).resolve("video-0"), folder.resolve("expired"));
-            assertThatThrownBy(() -> label(service, nightly)).hasStackTraceContaining("that its inputs lack (video-0)");
+            assertThatThrownBy(() -> label(service, nightly))
+                    .hasStackTraceContaining("missing from its inputs (video-0)");
             Path own = Files.createDirectory(folder.resolve("own"));
             Files.writeString(own.resolve("train.json"), "the user's");
             Files.writeString(own.resolve("config.json"), "the user's");

@@ -38,9 +38,9 @@ class RequestReaderTest {
                 "{\"inputs\": [\"/a\"], \"output\": \" \"} | output: is missing",
                 "{\"inputs\": [\"/a\"], \"output\": \"/b\", \"setings\": {}}"
                         + " | setings: unknown; a request may have append, inputs, name, output, replace, settings",
-                "{\"inputs\": [{}], \"output\": \"/b\"} | inputs: not of the right kind",
-                "[1] | request: not of the right kind",
-                "\"/a.mp4\" | request: not of the right kind"
+                "{\"inputs\": [{}], \"output\": \"/b\"} | inputs: has the wrong type",
+                "[1] | request: has the wrong type",
+                "\"/a.mp4\" | request: has the wrong type"
             })
     void whatIsWrongIsSaidInOneLine(String json, String message) {
         assertThatThrownBy(() -> read(json))

@@ -191,13 +191,13 @@ class ReviewQueueTest {
         Reviewed.leaveInQueue(out, "a", Marked.Kind.ADD, 0, 2, 5, in(2, 5, CORNER));
         try (Reviewed review = serve()) {
             review.edit(new Edit.Complete(0, 6, true), FIRST);
-            assertThat(export().err()).contains("marked objects that wait for propagation: 1");
+            assertThat(export().err()).contains("marked objects waiting for propagation: 1");
             assertThat(exportedFrames()).containsExactly("0", "1", "5");
         }
         Path dataset = folder.resolve("dataset");
         assertThat(succeed("dataset", "assemble", out.toString(), "--out", dataset.toString())
                         .err())
-                .contains("marked objects that wait for propagation: 1");
+                .contains("marked objects waiting for propagation: 1");
         assertThat(dataset.resolve("videos.jsonl"))
                 .content()
                 .contains("\"complete\":[{\"first\":0,\"end\":2},{\"first\":5,\"end\":6}]");
@@ -216,13 +216,13 @@ class ReviewQueueTest {
             review.edit(new Edit.Complete(0, 6, true), FIRST);
         }
         Reviewed.leaveInQueue(out, "a", Marked.Kind.MEND, 1, 4, 6, in(4, 5, CORNER));
-        assertThat(export().err()).contains("marked objects that wait for propagation: 1");
+        assertThat(export().err()).contains("marked objects waiting for propagation: 1");
         assertThat(exportedFrames()).containsExactly("0", "1", "2", "3");
 
         Reviewed.leaveInQueue(out, "b", Marked.Kind.ADD, 0, 0, 6, in(0, 1, CORNER));
         Outputs.Run none = export();
         assertThat(none.exitCode()).isNotZero();
-        assertThat(none.err()).contains("wait for propagation: 2", "no frame is complete yet");
+        assertThat(none.err()).contains("waiting for propagation: 2", "no frame is complete yet");
     }
 
     @Test

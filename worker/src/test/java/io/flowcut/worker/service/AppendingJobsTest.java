@@ -61,7 +61,7 @@ class AppendingJobsTest {
             cluster.await(
                     "second",
                     status -> status.message()
-                            .startsWith("waits for its output folder, which belongs to the job " + first));
+                            .startsWith("waiting for its output folder, which belongs to the job " + first));
             cluster.jobs().resume(first);
             assertThat(second.getResult(LabelResult.class).counts().videos()).isEqualTo(2);
             Cluster.Run result = cluster.run("result", first, "--json");

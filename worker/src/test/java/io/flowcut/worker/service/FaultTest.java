@@ -377,7 +377,7 @@ class FaultTest {
             ProgramProcess full = cluster.worker();
             cluster.with("FLOWCUT_STORAGE_SCRATCH", folder.resolve("cache").toString());
             String job = cluster.submit(videos);
-            full.awaitError("not ready, takes no work");
+            full.awaitError("not ready, so no work is accepted");
             cluster.workerInThisProcess();
             assertUndisturbed(cluster, job);
         }

@@ -136,7 +136,7 @@ class JobsTest {
 
             Cluster.Run gone = cluster.run("result", job);
             assertThat(gone.exitCode()).isEqualTo(1);
-            assertThat(gone.err()).contains(cluster.out() + ": the job's labels are not there any more");
+            assertThat(gone.err()).contains(cluster.out() + ": the job's labels are no longer there");
 
             Cluster.Run finished = cluster.run("result", job, "--out", moved.toString());
             assertThat(finished.exitCode()).as(finished.err()).isZero();

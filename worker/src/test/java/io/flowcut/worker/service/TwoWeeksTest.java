@@ -162,7 +162,7 @@ class TwoWeeksTest {
             assertThat(second.warnings())
                     .singleElement()
                     .asString()
-                    .startsWith("left out of the training")
+                    .startsWith("left out of training")
                     .endsWith(": " + late);
             assertThat(json("week-2/training/model/training-videos.json").get("sha256"))
                     .containsAll(

@@ -142,7 +142,7 @@ class UpgradeTest {
 
             ProgramProcess today = cluster.workers().get(0);
             assertThat(today.waitFor(60)).as(today::err).isZero();
-            assertThat(today.err()).contains("goes on with job " + job);
+            assertThat(today.err()).contains("resuming job " + job);
             assertThat(end.state()).isEqualTo("done");
             assertThat(lowestStep).hasValueGreaterThanOrEqualTo(8);
             assertThat(cluster.out().resolve(WEIGHTS))

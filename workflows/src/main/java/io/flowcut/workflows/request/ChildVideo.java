@@ -43,7 +43,7 @@ final class ChildVideo {
     /** First pause before a video is started again whose id is taken; each further one is twice as long. */
     private static final Duration GIVING_WAY = Duration.ofSeconds(2);
 
-    static final FailureCause TERMINATED = new FailureCause("Terminated", "somebody terminated its workflow");
+    static final FailureCause TERMINATED = new FailureCause("Terminated", "its workflow was terminated");
 
     private static final Logger LOG = Workflow.getLogger(ChildVideo.class);
 

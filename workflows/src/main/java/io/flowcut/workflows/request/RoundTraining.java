@@ -156,7 +156,7 @@ final class RoundTraining {
             throw ErrorType.toFailure(new FlowCutException(ErrorType.DIVERGED, message));
         }
         state = state.setBack();
-        LOG.warn("{}; goes on from step {} with {} of the learning rate", trouble, state.step(), state.rateScale());
+        LOG.warn("{}; resuming from step {} with {} of the learning rate", trouble, state.step(), state.rateScale());
     }
 
     private void judge(ArtifactRef model) {

@@ -138,7 +138,7 @@ public final class TrainModelImpl extends StagedWorkflow implements RequestWorkf
         int rounds = request.config().rounds().count();
         if (rounds > 1 && data.validationSegments() == 0) {
             String cause = "keeps nothing for validation, and rounds.count is " + rounds
-                    + "; a further round counts only if validation becomes better";
+                    + "; a further round is kept only if validation improves";
             throw ErrorType.toFailure(FlowCutException.badInput(request.dataset(), cause));
         }
         RoundState round = prepare(request, data, 1);
@@ -217,7 +217,7 @@ public final class TrainModelImpl extends StagedWorkflow implements RequestWorkf
     private Contest hold(Contest contest, TrainingConfig config, TrainingData data) {
         TrainedModel model = best().orElseThrow().model();
         if (model.validation().filter(metrics -> metrics.segments() > 0).isEmpty()) {
-            return contest.preventedBy("the training has no validation videos");
+            return contest.preventedBy("the training run has no validation videos");
         }
         if (!contest.obstacle().isEmpty()) {
             return contest;
@@ -228,8 +228,8 @@ public final class TrainModelImpl extends StagedWorkflow implements RequestWorkf
                     .holdContest(new ContestRequest(data, config, model.files(), contest));
         } catch (ActivityFailure e) {
             CancellationScope.throwCanceled();
-            return contest.preventedBy(
-                    "the contest has failed: " + FailureCause.of(e).message());
+            return contest.preventedBy("the comparison with the champion failed: "
+                    + FailureCause.of(e).message());
         }
     }
 

@@ -61,7 +61,7 @@ public record StepReport(
     Optional<String> warning() {
         return Optional.of(unreadableVideos)
                 .filter(names -> !names.isEmpty())
-                .map(names -> "left out of the training, since the videos are gone, have changed or cannot be read: "
+                .map(names -> "left out of training, since the videos are gone, have changed or cannot be read: "
                         + String.join(", ", names) + (names.size() < MOST_NAMED ? "" : " and perhaps others"));
     }
 }

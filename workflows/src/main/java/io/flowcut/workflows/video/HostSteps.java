@@ -209,7 +209,7 @@ final class HostSteps {
             case NCUT -> call(host, "Compute normalised cuts").cutFrames(chunk);
             case PREDICT -> call(host, "Run inference").predictMasks(chunk);
             case DETECT -> call(host, "Detect objects").detectObjects(chunk);
-            default -> throw new IllegalStateException(stage.name() + " is no stage of a chunk");
+            default -> throw new IllegalStateException(stage.name() + " is not a stage of a chunk");
         };
     }
 

@@ -61,7 +61,7 @@ public final class ActivityBoundary {
     public static ApplicationFailure workerStopping() {
         return ApplicationFailure.newBuilder()
                 .setType(RetryPolicy.WORKER_STOPPING)
-                .setMessage("the worker stops; another one goes on")
+                .setMessage("the worker is stopping; another worker will continue")
                 .setNextRetryDelay(Duration.ofMillis(100))
                 .build();
     }

@@ -38,7 +38,7 @@ record FirstFrames(int truth, int predicted) {
     }
 
     private static RuntimeException open(Sequence side, String other, String option) {
-        String cause = "its frames may count from 1, or from 0 like those of %s; say which with %s 0 or %s 1";
+        String cause = "its frames may count from 1, or from 0 like those of %s; specify which with %s 0 or %s 1";
         return badInput(side.source(), cause.formatted(other, option, option));
     }
 

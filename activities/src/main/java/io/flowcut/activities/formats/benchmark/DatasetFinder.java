@@ -212,7 +212,7 @@ public final class DatasetFinder {
             clips.add(new Clip(name, own, Optional.empty(), inDavis(folder, "Ignore/" + name)));
         }
         if (clips.isEmpty()) {
-            throw badInput(folder, "no true masks; expected PNGs, or a folder of them for each clip");
+            throw badInput(folder, "no ground-truth masks; expected PNGs, or a folder of them for each clip");
         }
         return clips;
     }

@@ -37,9 +37,10 @@ record Calibrator(DatasetImages images, Optional<Double> frameRate, Optional<Sca
         Stated stated = images.source(video).map(this::stated).orElse(new Stated(FrameClock.USUAL, 0));
         FrameClock clock = frameRate.map(stated.clock()::at).orElse(stated.clock());
         if (!clock.isKnown()) {
-            warn.accept("the frames have no times, and count as 25 a second; --frame-rate gives the true rate");
+            warn.accept("the frames have no timestamps, so 25 frames per second is assumed; set the true rate"
+                    + " with --frame-rate");
         }
-        clock.warnings().forEach(line -> warn.accept(line + "; --frame-rate gives a constant rate instead"));
+        clock.warnings().forEach(line -> warn.accept(line + "; use --frame-rate to set a constant rate instead"));
         String ofTime = clock.isKnown() ? Footage.FROM_FILE : Footage.ASSUMED;
         String timeSource = frameRate.isPresent() ? FROM_OPTION : ofTime;
         double aspect = clock.pixelAspect();
@@ -114,11 +115,11 @@ record Calibrator(DatasetImages images, Optional<Double> frameRate, Optional<Sca
                         e);
             }
             if (frameRate.isEmpty() && interval > 0) {
-                warn.accept("without the video and the labels' artifacts, its frames count as evenly spaced;"
-                        + " --frame-rate gives another rate");
+                warn.accept("without the video and the labels' artifacts, its frames are assumed to be evenly"
+                        + " spaced; use --frame-rate to set another rate");
             }
             if (scale.isPresent() && footage.pixelSize() == 0) {
-                warn.accept("without the video and the labels' artifacts, --scale takes its pixels for square");
+                warn.accept("without the video and the labels' artifacts, --scale assumes square pixels");
             }
             warnOfEarlierRelease(footage);
             return inSummary;
@@ -142,8 +143,8 @@ record Calibrator(DatasetImages images, Optional<Double> frameRate, Optional<Sca
         boolean used =
                 (footage.frameInterval() > 0 && frameRate.isEmpty()) || (footage.pixelSize() > 0 && scale.isEmpty());
         if (used && footage.timeSource().isEmpty()) {
-            warn.accept("its times and scale are as an earlier release read them, which may be wrong, and the stack"
-                    + " cannot be read again; --frame-rate and --scale give the true ones");
+            warn.accept("its timestamps and scale come from an earlier release and may be wrong, and the stack"
+                    + " cannot be read again; set them with --frame-rate and --scale");
         }
     }
 }

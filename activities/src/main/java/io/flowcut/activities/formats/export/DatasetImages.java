@@ -183,7 +183,9 @@ public final class DatasetImages {
             return true;
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.STORAGE);
-            LOG.warn("the frame rates and the endings of frames are not known without the store: {}", e.getMessage());
+            LOG.warn(
+                    "the frame rates and the file extensions of frames are not known without the store: {}",
+                    e.getMessage());
             return false;
         }
     }

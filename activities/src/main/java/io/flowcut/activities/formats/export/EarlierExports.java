@@ -59,7 +59,7 @@ final class EarlierExports {
 
         if (!others.isEmpty()) {
             Collections.sort(others);
-            export.note(root + " also holds earlier files, which are not of this export: "
+            export.note(root + " also contains earlier files that are not part of this export: "
                     + FolderListing.some(others, NAMED));
         }
     }

@@ -82,7 +82,7 @@ public record ExampleExport(LabelledDataset dataset, DatasetImages images) {
                     if (!FramesOrGrey.isMissing(e) || dataset.videos().size() == 1) {
                         throw e;
                     }
-                    LOG.warn("the named tracks of {} are no examples: {}", video.name(), e.getMessage());
+                    LOG.warn("the named tracks of {} cannot be used as examples: {}", video.name(), e.getMessage());
                 }
             }
         }

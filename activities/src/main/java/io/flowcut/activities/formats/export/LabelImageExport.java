@@ -33,7 +33,7 @@ final class LabelImageExport {
         tracks = export.dataset().tracks(video);
         boolean fit = tracks.stream().allMatch(track -> track.id() >= 1 && track.id() <= LayeredMasks.MAX_LABEL);
         if (!fit) {
-            export.note(video.name() + ": the tracks are numbered anew, since their ids do not fit into 16 bits");
+            export.note(video.name() + ": the tracks are renumbered, since their ids do not fit into 16 bits");
         }
         tracks.forEach(track -> labels.put(track.id(), fit ? (int) track.id() : next()));
         highest = labels.values().stream().reduce(0, Math::max);

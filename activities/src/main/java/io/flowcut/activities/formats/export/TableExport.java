@@ -204,7 +204,7 @@ final class TableExport {
                         .map(region -> region.mask(video.name(), size(video)))
                         .toList());
         if (regions.isEmpty()) {
-            warn.accept("the column region needs the labels' artifacts, which are gone; --zone names places too");
+            warn.accept("the column region needs the labels' artifacts, which are gone; use --zone instead");
         }
         return new MeasuredVideo(
                 video.name(),

@@ -155,7 +155,7 @@ public final class YouTubeVisWriter implements AutoCloseable {
     /** Writes any dataset. */
     static long export(Export export) {
         export.noteIgnoredPixels();
-        export.noteUnlabelledFrames("heed videos[].labelled_frames, or export ytvis-frames, which leaves them out");
+        export.noteUnlabelledFrames("check videos[].labelled_frames, or export ytvis-frames, which leaves them out");
         return export.images()
                 .with(images -> export.toJson((dataset, json) -> writeAll(dataset, images::withTrueEndings, json)));
     }

@@ -166,7 +166,7 @@ final class ImageJLabels implements LabelReader {
                 identities.isEmpty()
                         ? ""
                         : "names are identities, unless you pass " + options.choosing(Variant.NO_IDENTITIES),
-                unplaced ? "regions without a position are taken for those of the first frame" : "",
+                unplaced ? "regions without a position are assigned to the first frame" : "",
                 paged && options.videos().channel() + options.videos().slice() > 0
                         ? "positions without a channel and a slice count frames, and not the pages of the hyperstack"
                         : "",

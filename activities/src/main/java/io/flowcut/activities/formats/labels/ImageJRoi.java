@@ -64,7 +64,7 @@ final class ImageJRoi {
     ImageJRoi(LabelFile file) {
         bytes = ByteBuffer.wrap(file.bytes());
         if (bytes.limit() < HEADER || !text(0, 4, false).equals("Iout")) {
-            throw file.broken("not a region of ImageJ");
+            throw file.broken("not an ImageJ ROI");
         }
         try {
             String stored = second(16) > 0 ? text(second(16), Math.multiplyExact(2, second(20)), true) : "";
@@ -74,7 +74,7 @@ final class ImageJRoi {
                 | IllegalPathStateException
                 | BufferUnderflowException
                 | ArithmeticException e) {
-            throw file.broken("a region of ImageJ that is truncated or damaged");
+            throw file.broken("a truncated or damaged ImageJ ROI");
         }
     }
 

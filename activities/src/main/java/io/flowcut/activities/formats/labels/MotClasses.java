@@ -81,7 +81,7 @@ record MotClasses(List<String> names, int first, boolean listed, String clause) 
         int number = used.first();
         throw file.broken("class " + number + " is \"" + list.names().get(number - 1) + "\" or \""
                 + list.names().get(number) + "\" of " + list.fileName()
-                + ", which may count from 1 or from 0; say which with "
+                + ", which may count from 1 or from 0; specify which with "
                 + options.choosing(Variant.CLASSES_FROM_1) + " or " + options.choosing(Variant.CLASSES_FROM_0));
     }
 

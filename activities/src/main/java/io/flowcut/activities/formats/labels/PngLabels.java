@@ -172,7 +172,7 @@ final class PngLabels implements LabelReader {
 
     @Override
     public List<String> variant() {
-        return unidentified ? List.of("the numbers of each image hold for it alone, as its name shows") : List.of();
+        return unidentified ? List.of("the file names show that the ids are per image") : List.of();
     }
 
     @Override

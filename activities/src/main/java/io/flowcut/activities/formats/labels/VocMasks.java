@@ -63,7 +63,7 @@ final class VocMasks {
             labels[i] = numbers.computeIfAbsent(colour(image.pixels(), i), any -> numbers.size() - 2)
                     .byteValue();
             if (numbers.size() - 3 >= LabelMap.VOID) {
-                throw file.broken("has more than 254 colours, so it is no mask of objects");
+                throw file.broken("has more than 254 colours, so it is not an object mask");
             }
         }
         Location place =

@@ -97,7 +97,7 @@ final class YoloColumns {
         double share = fit.map(KeypointFit::share).orElse(0.0);
         if (share >= SOME && share < MOST) {
             throw sample.get(0)
-                    .broken("the rows may be polygons, or boxes with keypoints; say which with "
+                    .broken("the rows may be polygons, or boxes with keypoints; specify which with "
                             + options.choosing(Variant.POLYGONS) + " or " + options.choosing(Variant.POSE));
         }
         return share >= MOST ? fit.orElseThrow().columns() : 0;

@@ -73,7 +73,7 @@ final class YoloLabels implements LabelReader {
         }
         double[] at = layout.coordinates(row);
         if (Arrays.stream(at).anyMatch(value -> Math.abs(value) >= LARGEST)) {
-            throw row.broken("the coordinates are not normalised; YOLO's lie between 0 and 1");
+            throw row.broken("the coordinates are not normalised; YOLO coordinates are between 0 and 1");
         }
         Long identity = layout.hasIdentity(row) ? Long.valueOf(row.whole(row.size() - 1)) : null;
         Shape shape = at.length == 4 ? box(at[0], at[1], at[2], at[3]) : Shape.ofPolygons(List.of(at));

@@ -111,12 +111,15 @@ public final class Pairing {
         if (shift != 0) {
             note(
                     shift < 0
-                            ? "the ground truth is numbered from 1 and the predictions from 0, and they are paired so"
-                            : "the ground truth is numbered from 0 and the predictions from 1, and they are paired so",
+                            ? "the ground truth is numbered from 1 and the predictions from 0, and they are"
+                                    + " paired accordingly"
+                            : "the ground truth is numbered from 0 and the predictions from 1, and they are"
+                                    + " paired accordingly",
                     video);
         } else if (own[0] == 1 && other[0] == 0) {
             note(
-                    "frame 1 of the ground truth is taken for the second frame, which is wrong if it is numbered from 1",
+                    "frame 1 of the ground truth is treated as the second frame, which is wrong if it is"
+                            + " numbered from 1",
                     video);
         }
         return shift == 0 && IntStream.of(byName).anyMatch(frame -> frame >= 0)

@@ -13,7 +13,7 @@ import java.util.Optional;
 public record Finding(boolean isRight, String text, Optional<ModelCard.Input> remedy, boolean alike) {
     /** What helps a network whose graph is bound to a size. */
     public static final String ONE_SIZE =
-            "if it takes images of one size alone, its card must say so (\"fixedSize\": [height, width])";
+            "if it accepts only one image size, its card must say so (\"fixedSize\": [height, width])";
 
     public static Finding right(String text) {
         return new Finding(true, text, Optional.empty(), false);

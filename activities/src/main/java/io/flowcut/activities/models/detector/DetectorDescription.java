@@ -106,7 +106,7 @@ public final class DetectorDescription {
 
     static String unknown(OnnxSignature graph) {
         return "its inputs " + graph.inputs() + " and outputs " + graph.outputs()
-                + " are of no detector that FlowCut knows: YOLO, DETR, RT-DETR, D-FINE or RF-DETR";
+                + " match no supported detector: YOLO, DETR, RT-DETR, D-FINE or RF-DETR";
     }
 
     private ModelCard card(String name, ModelCard.Origin origin, String file) {

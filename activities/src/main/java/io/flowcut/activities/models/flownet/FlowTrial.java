@@ -93,7 +93,7 @@ record FlowTrial(Model<Graph> model, FlowConfig config) {
                 return other.remedy(off + ": it is right with ", input);
             }
         }
-        String blueFirst = ": it takes blue first; exchange the channels in its module (image.flip(1))";
+        String blueFirst = ": it expects BGR; swap the channels in its module (image.flip(1))";
         return Finding.wrong(isRight(movement, input, true) ? off + blueFirst : off);
     }
 

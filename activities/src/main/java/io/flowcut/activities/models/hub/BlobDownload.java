@@ -111,7 +111,7 @@ record BlobDownload(HubConnection hub, HubCache cache, RemoteFile file, Progress
                 if (vain == ATTEMPTS || e.trouble instanceof HubConnection.BusyException) {
                     String cause = "the download of " + file.name() + " from "
                             + file.place().host() + " stopped after " + before
-                            + " bytes, from where the next one goes on: it " + HubFailure.reason(e.trouble);
+                            + " bytes, and the next attempt resumes there: it " + HubFailure.reason(e.trouble);
                     throw HubFailure.storage(file.model(), cause, e.trouble);
                 }
                 if (vain > 0) {
@@ -178,7 +178,7 @@ record BlobDownload(HubConnection hub, HubCache cache, RemoteFile file, Progress
             return;
         }
         Files.delete(partial());
-        String cause = " and was thrown away: its size or digest is not the one that the hub names";
+        String cause = " and was discarded: its size or digest differs from the hub's";
         throw HubFailure.storage(
                 file.model(), file.name() + " came damaged from " + file.place().host() + cause, null);
     }

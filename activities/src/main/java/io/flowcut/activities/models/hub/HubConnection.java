@@ -207,7 +207,7 @@ final class HubConnection {
             case 404 -> options.endpoint() + " has " + missing;
             // The hub gives the same answer for a model that is not there, so as not to tell which ones are.
             case 401, 403 ->
-                "it needs a token that may read it (HF_TOKEN), or its licence must be accepted at " + place(model)
+                "it needs a token with read access (HF_TOKEN), or its licence must be accepted at " + place(model)
                         + ", or there is no such model";
             case 407 -> "the proxy asks for a name and password, or refuses those in its address";
             default -> options.endpoint() + " refuses it with status " + status;

@@ -146,7 +146,7 @@ public final class HubOptions {
                 }
             }
             if (!value.matches("[!-~]*")) {
-                throw refused("HF_TOKEN", "a token of the hub, which has letters, digits and signs alone");
+                throw refused("HF_TOKEN", "a hub token, which has only letters, digits and punctuation");
             }
             return value;
         }

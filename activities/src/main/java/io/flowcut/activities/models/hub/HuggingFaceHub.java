@@ -41,11 +41,12 @@ public final class HuggingFaceHub {
      */
     public Snapshot fetch(String model, String revision, List<String> files, Progress progress) {
         if (!isName(model)) {
-            throw HubFailure.missing(model, "the hub has no such names; one is facebook/dinov2-small");
+            throw HubFailure.missing(
+                    model, "not a valid model name for the hub; expected a name such as facebook/dinov2-small");
         }
         for (String path : Iterables.concat(files, List.of(revision))) {
             if (!HubCache.isPath(path)) {
-                throw HubFailure.missing(model, "\"" + path + "\" can be no file or revision of it");
+                throw HubFailure.missing(model, "\"" + path + "\" is not a valid file name or revision");
             }
         }
         HubCache cache = new HubCache(options.cache(), model);
@@ -74,9 +75,9 @@ public final class HuggingFaceHub {
                 log.warn("model {}: {}; what the cache has of {} is used", model, cause, revision);
                 return cached.apply(known.get());
             }
-            cause += ", and the cache " + options.cache() + " has not all of revision " + revision;
+            cause += ", and the cache " + options.cache() + " has only part of revision " + revision;
             throw HubFailure.storage(
-                    model, cause + (known.isPresent() ? " (HF_HUB_OFFLINE=1 takes what it has)" : ""), e);
+                    model, cause + (known.isPresent() ? " (HF_HUB_OFFLINE=1 uses the cached files)" : ""), e);
         }
         boolean loaded = false;
         for (String file : files) {

@@ -37,8 +37,9 @@ public record TestedModel(PythonSource source, String digest, Loaded loaded, Giv
             case BOXES -> "boxes";
             case UNKNOWN -> "boxes, as far as a test image shows,";
         };
-        String classes =
-                loaded.takesWords() ? "the words of --classes" : card(MIN_SCORE).summary();
+        String classes = loaded.takesWords()
+                ? "the text prompts of --classes"
+                : card(MIN_SCORE).summary();
         return "runs with " + loaded.packages() + ", and gives " + objects + " of " + classes;
     }
 }

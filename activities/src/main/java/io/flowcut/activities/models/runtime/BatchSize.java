@@ -69,7 +69,7 @@ public final class BatchSize {
     public void halve(int failed, String cause) {
         if (failed > 1) {
             size.accumulateAndGet(failed / 2, Math::min);
-            log.warn("{} with {} {} at a time; going on with {}", cause, failed, what, failed / 2);
+            log.warn("{} with {} {} at a time; continuing with {}", cause, failed, what, failed / 2);
         }
     }
 }

@@ -39,7 +39,7 @@ public record ModelCache(Path root, Path earlier) {
 
     private static String checked(String name) {
         if (!ModelCard.isName(name)) {
-            throw missingModel("model " + name, "not a name of a model");
+            throw missingModel("model " + name, "not a valid model name");
         }
         return name;
     }
@@ -87,7 +87,7 @@ public record ModelCache(Path root, Path earlier) {
                 .filter(start -> name.startsWith(start[1]))
                 .map(start -> "run: flowcut models add " + start[0] + "/" + name)
                 .findFirst()
-                .orElse("flowcut models add brings models in");
+                .orElse("add models with flowcut models add");
     }
 
     /** Names of the folders that look like models, sorted. */

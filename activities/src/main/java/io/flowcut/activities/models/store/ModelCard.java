@@ -72,8 +72,8 @@ public record ModelCard(
 
     public ModelCard {
         goldens = List.copyOf(goldens);
-        checkArgument(isName(name), "name: %s is none; allowed: %s", name, NAME);
-        checkArgument(isName(file), "file: %s is no name of a file in the folder", file);
+        checkArgument(isName(name), "name: %s is not valid; allowed: %s", name, NAME);
+        checkArgument(isName(file), "file: %s is not a file name in the folder", file);
         checkArgument(sha256.map(Sha256::isDigest).orElse(true), "sha256: not 64 lower-case hexadecimal digits");
         checkArgument(kind != Kind.FEATURES || (patch > 0 && dimension > 0), "patch and dimension must be at least 1");
         boolean described = (kind == Kind.DETECTOR) == detector.isPresent();

@@ -57,8 +57,8 @@ public final class FeaturesTrial {
             return Finding.right("random weights; gives " + tokens);
         }
         if (found.contrast() >= LEAST_CONTRAST) {
-            String text = tokens + ", neighbours more alike than strangers: cosines of " + cosines
-                    + "; whether images go in as in its training cannot be tried";
+            String text = tokens + ", neighbouring tokens are more similar than distant ones: cosines of " + cosines
+                    + "; its input normalisation cannot be tested";
             return new Finding(true, text, Optional.empty(), found.far() > ALIKE);
         }
         Map<Normalisation, Double> contrasts = Maps.toMap(

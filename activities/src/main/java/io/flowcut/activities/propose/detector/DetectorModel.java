@@ -54,7 +54,7 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         InstanceModel.Summary summary = model.summary();
         if (!summary.seesSingleFrames()) {
             throw FlowCutException.config("detector.model: " + name
-                    + " needs neighbouring frames, so it is no detector; run it with flowcut predict");
+                    + " needs neighbouring frames, so it cannot be used as a detector; run it with flowcut predict");
         }
         // Its graph resizes the images, so the side in the card is not used.
         DetectorCard card =

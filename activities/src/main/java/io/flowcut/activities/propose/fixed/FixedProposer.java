@@ -101,7 +101,8 @@ public record FixedProposer(PipelineConfig config, InstanceNetwork network) impl
         }
         return described.withWarning(
                 Warning.OTHER,
-                "background subtraction finds no objects before a quiet background. If the camera moves or the video has cuts,"
+                "background subtraction finds no objects in front of a static background. If the camera moves"
+                        + " or the video has cuts,"
                         + " leave out --count and fixed.camera; if the background moves, exclude it with --region or --ignore");
     }
 

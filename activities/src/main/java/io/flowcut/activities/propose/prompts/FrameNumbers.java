@@ -97,7 +97,8 @@ final class FrameNumbers {
         if (first < 0) {
             throw FlowCutException.badInput(
                     file,
-                    labelled + ", which may count from 0 or from 1; say which with --first-frame 0 or --first-frame 1");
+                    labelled + ", which may count from 0 or from 1; specify which with --first-frame 0 or"
+                            + " --first-frame 1");
         }
         return first;
     }

@@ -99,8 +99,8 @@ final class FrameSteps {
                             + ", which is the video's frame rate divided by the sampling rate");
         }
         if (found.isEmpty() && !images.isEmpty()) {
-            decisions.add("the images were not found in the video, so their numbers are taken for frames; " + OPTION
-                    + " says otherwise");
+            decisions.add("the images were not found in the video, so their numbers are read as frame numbers; "
+                    + OPTION + " says otherwise");
         }
         settled |= !images.isEmpty() && found.stream().allMatch(SampledFrames.Sampling::isEveryFrame);
         return found.filter(sampling -> sampled || !sampling.isEveryFrame()).map(sampling -> {
@@ -114,7 +114,7 @@ final class FrameSteps {
         if (given.unnumbered) {
             throw FlowCutException.badInput(file, "--prompts-step needs images whose names end with a number");
         }
-        String doubt = "the samples may count from 0 or from 1; say which with --first-frame 0 or --first-frame 1";
+        String doubt = "the samples may count from 0 or from 1; specify which with --first-frame 0 or --first-frame 1";
         int first = firstFrame(config, usual).orElseThrow(() -> FlowCutException.badInput(file, doubt));
         if (given.lowestNumber < first) {
             throw FlowCutException.badInput(file, "has a sample 0, so it does not count from 1");

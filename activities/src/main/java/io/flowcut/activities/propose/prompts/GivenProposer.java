@@ -173,8 +173,9 @@ public record GivenProposer(PipelineConfig config, ModelRuntime runtime, KeyFram
                 ? video
                 : video.withWarning(
                         Warning.OTHER,
-                        "the same number in two labelled frames often belongs to objects that never meet, so the"
-                                + " numbers were taken to hold for one frame alone. If that is right, say so by --prompts-format no-identities; if not, correct the tracks in the review");
+                        "the same number in two labelled frames often belongs to objects that never meet, so"
+                                + " the numbers were not used as track ids. If that is right, confirm it with"
+                                + " --prompts-format no-identities; if not, correct the tracks in the review");
     }
 
     private static boolean hasAllMasks(Track finished, Track given) {

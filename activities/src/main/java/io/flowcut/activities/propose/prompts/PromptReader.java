@@ -174,12 +174,12 @@ public final class PromptReader {
         } else if (fitting.isEmpty()) {
             String advice = "name the files or their folders as the videos are named, such as "
                     + videos.get(0).videoId();
-            throw FlowCutException.badInput(place, "the labels of " + unfit + " fit no video; " + advice);
+            throw FlowCutException.badInput(place, "the labels of " + unfit + " match no video; " + advice);
         }
         if (!others.isEmpty()) {
-            LOG.warn("{}: the labels of {} fit no video, and are not used", place, FlowCutException.oneLine(unfit));
+            LOG.warn("{}: the labels of {} match no video, and are not used", place, FlowCutException.oneLine(unfit));
         }
-        others.values().forEach(given -> labels.counter().leaveOut("objects that fit no video", given.objects));
+        others.values().forEach(given -> labels.counter().leaveOut("objects that match no video", given.objects));
         return fitting;
     }
 

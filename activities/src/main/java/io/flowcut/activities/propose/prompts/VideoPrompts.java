@@ -127,7 +127,7 @@ public final class VideoPrompts implements AutoCloseable {
         if (outside.getAverage() > MOST_OUTSIDE) {
             throw FlowCutException.badInput(
                     file,
-                    outside.getSum() + " of " + outside.getCount() + " objects lie outside the frame of "
+                    outside.getSum() + " of " + outside.getCount() + " objects are outside the frame of "
                             + video.width() + "x" + video.height()
                             + "; if they were drawn on a larger copy, give its size with --prompts-size WIDTHxHEIGHT");
         }
@@ -175,8 +175,8 @@ public final class VideoPrompts implements AutoCloseable {
                     "if they are stretched, and neither cropped nor padded, say so with --prompts-size " + drawn;
             throw FlowCutException.badInput(
                     file,
-                    "drawn on images of " + drawn + ", which have another shape than the video's " + video.width() + "x"
-                            + video.height() + "; " + advice);
+                    "drawn on images of " + drawn + ", whose aspect ratio differs from the video's " + video.width()
+                            + "x" + video.height() + "; " + advice);
         }
         return label.shape().scaled((double) video.width() / drawn.width(), (double) video.height() / drawn.height());
     }
@@ -192,7 +192,7 @@ public final class VideoPrompts implements AutoCloseable {
             throw FlowCutException.badInput(
                     file,
                     "the labels are for frames " + frames.firstKey() + " to " + frames.lastKey()
-                            + ", and none lies in the range from " + range.first() + " to " + (range.end() - 1));
+                            + ", and none is in the range from " + range.first() + " to " + (range.end() - 1));
         }
     }
 

@@ -10,6 +10,6 @@ import static com.google.common.base.Preconditions.checkArgument;
  */
 public record Click(float x, float y, boolean on) {
     public Click {
-        checkArgument(x >= 0 && x <= 1 && y >= 0 && y <= 1, "a click lies outside the frame");
+        checkArgument(x >= 0 && x <= 1 && y >= 0 && y <= 1, "a click is outside the frame");
     }
 }

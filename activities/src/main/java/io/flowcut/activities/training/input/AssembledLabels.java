@@ -108,8 +108,8 @@ public final class AssembledLabels implements LabelledDataset {
                 dataset.hasEvidence() || dataset.videos().values().stream().allMatch(DatasetVideo::annotated);
         return sorted
                 ? List.of()
-                : List.of(
-                        "objects that this dataset lacks count as background; dataset assemble --confirm marks the doubtful ones");
+                : List.of("objects that are missing from this dataset count as background; dataset assemble"
+                        + " --confirm marks the doubtful ones");
     }
 
     private DatasetVideo source(LabelledVideo video) {

@@ -76,7 +76,7 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
                     + ValidationVideos.named(videos.unreadable().names()));
         }
         if (!metrics.hasMetrics()) {
-            warnings.add("the model is not validated, since nothing with objects is left for that");
+            warnings.add("the model is not validated, since no validation frames with objects are left");
         } else if (!parent.complete()) {
             warnings.add(
                     "the metrics may be too high, since the model of network.weights does not record all videos that it has learned from");
@@ -132,7 +132,7 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
         List<String> learned = new ArrayList<>(ValidationVideos.learnedBy(ofChampion, dataset.videos(Split.VAL)));
         learned.removeAll(ValidationVideos.learnedBy(parent, dataset.videos(Split.VAL)));
         if (!learned.isEmpty()) {
-            doubts.add("left out of the contest, since the champion has learned from them: "
+            doubts.add("left out of the comparison with the champion, since the champion has learned from them: "
                     + ValidationVideos.named(learned));
         }
         if (!ofChampion.complete()) {

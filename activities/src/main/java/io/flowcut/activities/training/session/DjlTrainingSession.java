@@ -256,7 +256,7 @@ public final class DjlTrainingSession implements TrainingSession {
         try {
             state = Json.COMPACT.readValue(file.toFile(), State.class);
         } catch (IOException e) {
-            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": not the state of a training", e);
+            throw new FlowCutException(ErrorType.BAD_INPUT, file + ": not a training checkpoint", e);
         }
         WeightsFile.load(folder.resolve(ARRAYS), arrays());
         step = state.step();

@@ -182,7 +182,7 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
         if (names.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("entries of the arena file fit none of these videos, and are not used: "
+        return Optional.of("entries of the arena file match none of these videos, and are not used: "
                 + FolderListing.some(names, NAMED));
     }
 

@@ -14,6 +14,6 @@ public record FrameRate(String text, double perSecond) {
         if (rate > 0 && Double.isFinite(rate)) {
             return new FrameRate(text, rate);
         }
-        throw invalid(where, text, "frames a second, such as 500, 29.97 or 1/60");
+        throw invalid(where, text, "frames per second, such as 500, 29.97 or 1/60");
     }
 }

@@ -42,7 +42,7 @@ public final class Fragments {
                 && !boxes.contains("mdat")
                 && new String(head, StandardCharsets.ISO_8859_1).contains("mvex");
         if (headerAlone) {
-            return Optional.of("only the header of a recording, whose frames lie in fragments; " + REMEDY);
+            return Optional.of("only the header of a recording, whose frames are stored in fragments; " + REMEDY);
         }
         return isFragment(head)
                 ? Optional.of("one of the fragments of a recording, without its header; " + REMEDY)

@@ -35,19 +35,19 @@ public record LeftOutFiles(String reason, String place, List<String> names) {
         otherStream(
                 "further video streams of a file; copy each into a file of its own: ffmpeg -i FILE -map 0:NUMBER -c copy NEW.mp4"),
         fragment("fragments of a recording; " + Fragments.REMEDY),
-        otherSeries(
-                "images of another series than the frames beside them; to label a series, give it a folder of its own"),
-        besideFrames("no frames, in a folder of frames; to label a video among them, name it as an input"),
+        otherSeries("images from a different series than the frames in their folder; to label a series, give it a"
+                + " folder of its own"),
+        besideFrames("other files in a folder of frames; to label a video among them, name it as an input"),
         besideVideos("images beside videos; to label them as frames, give them a folder of their own"),
         tooDeep("more than " + FolderScan.MAX_DEPTH + " folders deep; name them as inputs"),
         link("links back to a folder above them"),
         notAVideo("neither videos nor frames"),
         mask("masks, and other images that were derived from a frame"),
         thumbnails("folders of thumbnails"),
-        system("recycle bins, snapshots and other folders of the system"),
+        system("recycle bins, snapshots and other system folders"),
         damaged("damaged images", /* expected= */ true),
         groundTruth("ground truth beside its frames", /* expected= */ true),
-        besideOutputs("no videos, among the outputs of FlowCut", /* expected= */ true),
+        besideOutputs("FlowCut's own output files", /* expected= */ true),
         hidden("hidden", /* expected= */ true);
 
         private final String words;

@@ -252,6 +252,6 @@ final class ListColumns {
 
     static FlowCutException missing(String where) {
         return FlowCutException.badInput(
-                where, "no column names videos; expected their paths, best under the heading \"path\"");
+                where, "no column names videos; expected their paths, preferably under the heading \"path\"");
     }
 }

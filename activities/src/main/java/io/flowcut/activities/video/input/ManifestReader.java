@@ -106,7 +106,7 @@ final class ManifestReader {
         }
         List<String> unused = sample.stream().flatMap(chosen::unused).distinct().toList();
         if (!unused.isEmpty()) {
-            String hint = "columns count under the headings video_id, start, end, fps, region, ignore and prompts";
+            String hint = "columns are read under the headings video_id, start, end, fps, region, ignore and prompts";
             LOG.warn("{}: not used: {}; {}", list, FolderListing.some(unused, SAMPLED), hint);
         }
         faults.values().stream()

@@ -60,7 +60,8 @@ final class ParquetTable {
         try (ParquetFileReader reader = ParquetFileReader.open(new SeekableFile(files, file, size), options)) {
             if (embedsFiles(reader)) {
                 LOG.warn(
-                        "{}: the files inside this table are not read; videos must lie at the paths that it names",
+                        "{}: the files inside this table are not read; videos must be stored at the paths that"
+                                + " it lists",
                         file);
             }
             MessageType schema =

@@ -137,8 +137,7 @@ final class FolderProbe {
                 throw FlowCutException.badInput(List.copyOf(shown.values()).get(1), cause);
             }
             upright = false;
-            warnings.add(
-                    "the frames were taken with the camera turned in different ways; they are labelled as they are stored");
+            warnings.add("the frames have different camera orientations; they are labelled as they are stored");
         }
         FrameSize size = (upright ? shown : stored).keySet().iterator().next();
         FolderCalibration stated = new FolderCalibration(storage.files(), files, progress);

@@ -73,7 +73,7 @@ final class FolderVideos {
                 throw FlowCutException.badInput(
                         file,
                         "has the same name as " + other
-                                + " but for the ending; give each kind of image a folder of its own");
+                                + " except for the extension; give each kind of image a folder of its own");
             }
             FileSystem.Entry frame = found.get(name);
             if (frame == null) {

@@ -47,7 +47,7 @@ public record Selection(VideoSource source, ArtifactStore store) {
             String from = settings.start().isEmpty() ? "0" : settings.start();
             String to = settings.end().isEmpty() ? "the end" : settings.end();
             String last = String.format(Locale.ROOT, "%.2f seconds", seconds.applyAsDouble(frames - 1));
-            throw refusal("no frame lies from " + from + " to " + to + "; the video has " + frames
+            throw refusal("there is no frame from " + from + " to " + to + "; the video has " + frames
                     + " frames, the last at " + last);
         }
         return new FrameSampler(new LabelledFrames(first, end, 1), seconds, settings.fps()).process();

@@ -346,7 +346,7 @@ class GraphDetectorTest {
         table("boxes", 1, 0, 0, 9, 9);
         table("scores", 1, 0.5f);
 
-        assertRefused(NONE, "outputs [boxes [1, 1, 4], scores [1, 1, 1]] are of no detector that FlowCut knows");
+        assertRefused(NONE, "outputs [boxes [1, 1, 4], scores [1, 1, 1]] match no supported detector");
     }
 
     @Test

@@ -176,7 +176,7 @@ class HuggingFaceHubTest {
             server.on("GET " + WEIGHTS, server.cut(WEIGHTS, 0));
             server.cut(WEIGHTS, 100_000).handle(exchange);
         });
-        assertFails("main", ErrorType.STORAGE, WEIGHTS, " bytes, from where the next one goes on");
+        assertFails("main", ErrorType.STORAGE, WEIGHTS, " bytes, and the next attempt resumes there");
         // What the connection held when it was cut may be lost.
         assertThat(partial().toFile().length()).isBetween(1L, 100_000L);
     }
@@ -239,7 +239,7 @@ class HuggingFaceHubTest {
     @Test
     void withoutNetworkWhatIsWholeIsUsed() {
         server.busy("GET main", 503, "Retry-After", "0", 100);
-        assertFails("main", ErrorType.STORAGE, server.endpoint(), "status 503", "has not all of revision main");
+        assertFails("main", ErrorType.STORAGE, server.endpoint(), "status 503", "has only part of revision main");
         server.restore("GET main");
         fetch("main");
         server.close();

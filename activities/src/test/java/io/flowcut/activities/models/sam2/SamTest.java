@@ -199,6 +199,6 @@ class SamTest {
                 """);
         assertThatThrownBy(() -> Architectures.of(ModelFolder.open(folder)))
                 .isInstanceOf(FlowCutException.class)
-                .hasMessageContaining("model.safetensors is no network for outline");
+                .hasMessageContaining("model.safetensors is not a network for outline");
     }
 }

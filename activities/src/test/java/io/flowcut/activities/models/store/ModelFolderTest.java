@@ -106,7 +106,7 @@ class ModelFolderTest {
             delimiter = '|',
             value = {
                 "\"kind\" : \"features\"|\"kind\" : \"masks\"|not one of the values accepted for Enum class",
-                "\"model.pt\"|\"../model.pt\"|no name of a file",
+                "\"model.pt\"|\"../model.pt\"|not a file name",
                 "\"name\" : \"vit\"|\"name\" : \"a/b\"|name: a/b is none",
                 "\"patch\" : 8|\"patch\" : 0|patch and dimension",
                 "\"patch\" : 8|\"patch\" : 257|patch and dimension must be at most 256",
@@ -156,12 +156,13 @@ class ModelFolderTest {
     void theCacheSaysWhatItHolds() throws IOException {
         ModelCache cache = new ModelCache(folder.resolve("cache"));
         assertThat(cache.names()).isEmpty();
-        assertThatThrownBy(() -> cache.find("raft")).hasMessageContaining("holds no model (flowcut models add");
+        assertThatThrownBy(() -> cache.find("raft"))
+                .hasMessageContaining("holds no model (add models with flowcut models add");
         Files.createDirectories(cache.folder("b"));
         Files.write(cache.folder("b").resolve(ModelFolder.CARD), features().json());
         assertThat(cache.names()).containsExactly("b");
         assertThatThrownBy(() -> cache.find("raft")).hasMessageContaining("which holds b ");
-        assertThatThrownBy(() -> cache.find("..")).hasMessageContaining("not a name");
+        assertThatThrownBy(() -> cache.find("..")).hasMessageContaining("not a valid model name");
     }
 
     @Test

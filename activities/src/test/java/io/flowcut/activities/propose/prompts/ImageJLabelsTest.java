@@ -101,7 +101,6 @@ class ImageJLabelsTest {
 
     @Test
     void aDamagedRegionIsRefusedInOneLine() {
-        assertThatThrownBy(() -> read("cut.roi", 0))
-                .hasMessageEndingWith("cut.roi: a region of ImageJ that is truncated or damaged");
+        assertThatThrownBy(() -> read("cut.roi", 0)).hasMessageEndingWith("cut.roi: a truncated or damaged ImageJ ROI");
     }
 }

@@ -136,7 +136,7 @@ class LabelVariantsTest {
         assertThat(job.summary.line())
                 .endsWith(
                         "tracks: read as MOTChallenge text (9 columns; classes of classes.txt, from 0; frames from 0): 1 frame, 1 object"
-                                + " (boxes 1; with identities); classes: car 1; left out: objects that fit no video 1");
+                                + " (boxes 1; with identities); classes: car 1; left out: objects that match no video 1");
     }
 
     @Test
@@ -349,7 +349,7 @@ class LabelVariantsTest {
 
         job.file("days/20260101-cam_0.txt", "0 0.25 0.2 0.25 0.2\n");
         job.file("days/20260102-cam_1.txt", "0 0.25 0.2 0.25 0.2\n");
-        assertThatThrownBy(() -> objects("days", "")).hasMessageContaining("fit no video");
+        assertThatThrownBy(() -> objects("days", "")).hasMessageContaining("match no video");
     }
 
     @Test

@@ -110,7 +110,7 @@ class PromptReaderTest {
         job.file("labels.txt", CLASSES);
 
         assertThatThrownBy(() -> objects("gate.txt"))
-                .hasMessageContainingAll("gate.txt", "1 of 3 objects lie outside", "--prompts-size");
+                .hasMessageContainingAll("gate.txt", "1 of 3 objects are outside", "--prompts-size");
         assertThat(objects("gate.txt", "auto", "160x120")).isEqualTo(CLEAN);
     }
 
@@ -297,7 +297,7 @@ class PromptReaderTest {
     void labelsThatFitNoVideoAreNamedAndAVideoWithoutLabelsIsRefused() {
         job.file("gt/door.txt", MOT);
         assertThatThrownBy(() -> job.read("gt", "auto", "", List.of(), job.video("gate"), job.video("yard")))
-                .hasMessageContainingAll("door.txt", "fit no video");
+                .hasMessageContainingAll("door.txt", "match no video");
 
         job.file("gt/gate.txt", MOT);
         job.file("gt/labels.txt", CLASSES);

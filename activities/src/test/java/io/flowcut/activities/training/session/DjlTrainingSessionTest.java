@@ -141,7 +141,7 @@ class DjlTrainingSessionTest {
                     .isInstanceOf(FlowCutException.class)
                     .hasMessageContaining("query_feat have the shape [7, 32], not [5, 32]");
             assertThatThrownBy(() -> session.restore(folder.resolve("none")))
-                    .hasMessageContaining("not the state of a training");
+                    .hasMessageContaining("not a training checkpoint");
         }
     }
 

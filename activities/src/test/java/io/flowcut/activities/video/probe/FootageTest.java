@@ -422,8 +422,8 @@ class FootageTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            'start': 5                   | clip.mp4: no frame lies from 5 to the end; the video has 4 frames
-            'start': '3f', 'end': 0.04   | clip.mp4: no frame lies from 3f to 0.04
+            'start': 5                   | clip.mp4: there is no frame from 5 to the end; the video has 4 frames
+            'start': '3f', 'end': 0.04   | clip.mp4: there is no frame from 3f to 0.04
             'start': 3, 'end': 2         | line 1: footage.end: 2 is not allowed
             'start': 'noon'              | line 1: footage.start: noon is not allowed
             'fps': -1                    | line 1: footage.fps is not a number from 0

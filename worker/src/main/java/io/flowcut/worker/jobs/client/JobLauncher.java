@@ -183,7 +183,7 @@ public record JobLauncher(Supplier<TemporalService> services, RunTracking tracki
 
     private void announce(TemporalService service, String id, Submission.State state) {
         if (state == Submission.State.RUNNING) {
-            listener.note("goes on with job " + id + ", which is at work already");
+            listener.note("resuming job " + id + ", which is already running");
         } else if (service.durable()) {
             listener.note("job " + id + "; flowcut status, pause, resume and cancel take this id");
         } else {
@@ -220,9 +220,9 @@ public record JobLauncher(Supplier<TemporalService> services, RunTracking tracki
                         == FlowCutWorker.Drained.FINISHED;
         abandon(session, own, worker, waiter, JobEnd.stopped(Instant.now(), "the command was stopped"));
         if (durable) {
-            listener.warn(
-                    "job " + submission.id()
-                            + " goes on wherever a worker runs; flowcut cancel ends it, and the same command resumes working at it");
+            listener.warn("job " + submission.id()
+                    + " continues on any running worker; use flowcut cancel to end it, or repeat this"
+                    + " command to resume it here");
         } else {
             listener.note("stopped" + (drained ? "" : " before all running steps had ended")
                     + "; the same command resumes from what is finished");
@@ -250,7 +250,7 @@ public record JobLauncher(Supplier<TemporalService> services, RunTracking tracki
     /** The user is there to make room, so minutes of retries would only hide the cause. */
     private static void failIfFull(@Nullable String message) {
         if (message != null) {
-            String remedy = "; when there is room, the same command resumes from what is finished";
+            String remedy = "; after you free some space, the same command resumes from what is finished";
             throw new FlowCutException(ErrorType.STORAGE, message + remedy);
         }
     }

@@ -63,7 +63,7 @@ record LabelDelivery(
             if (present.get().appended() == null) {
                 throw FlowCutException.badInput(written, "holds the labels of a later job");
             }
-            listener.note(written + ": later jobs have added to it, and its run.json and report are theirs");
+            listener.note(written + ": later jobs have added to it, so its run.json and report describe those jobs");
             OutputSummary own = SummaryReader.ofEarlierJob(present.get(), labels, result(), ended());
             return new LabelJob.Labelled(own, report, wanted, Optional.empty());
         }
@@ -116,7 +116,7 @@ record LabelDelivery(
 
     static FlowCutException gone(Location folder) {
         return FlowCutException.badInput(
-                folder, "the job's labels are not there any more; say by --out where they are");
+                folder, "the job's labels are no longer there; pass their location with --out");
     }
 
     /**

@@ -80,7 +80,7 @@ record WorkflowStarter(JobSession session, Submission<?> submission, Optional<Pr
 
     /** Why a running job has to start anew, if it has to. */
     private Optional<String> change(WorkflowExecutionDescription run, Map<String, String> inputs, boolean again) {
-        String remedy = "; --again cancels it and starts it anew, reusing what is finished";
+        String remedy = "; --again cancels and restarts it, reusing what is finished";
         if (!hasInputs(run, inputs)) {
             if (!again) {
                 throw FlowCutException.config("job " + submission.id()
@@ -120,7 +120,7 @@ record WorkflowStarter(JobSession session, Submission<?> submission, Optional<Pr
 
     private void cancelAndWait(String why) {
         String id = submission.id();
-        LOG.warn("job {} is cancelled and started anew: {}", id, why);
+        LOG.warn("job {} is cancelled and restarted: {}", id, why);
         WorkflowStub running = client().newUntypedWorkflowStub(id);
         try {
             running.cancel();

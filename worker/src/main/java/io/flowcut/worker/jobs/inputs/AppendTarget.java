@@ -46,7 +46,7 @@ final class AppendTarget {
                 && storage.artifacts().present(outcomes).isEmpty()
                 && storage.files().isFile(recorded)) {
             throw FlowCutException.config(
-                    "storage.uri: the results of the videos in " + folder + " lie in another store; name "
+                    "storage.uri: the results of the videos in " + folder + " are in another store; set it to "
                             + recorded.parent().parent().parent());
         }
     }

@@ -74,7 +74,7 @@ public final class InheritedSettings {
         try {
             return content == null ? Optional.empty() : Optional.ofNullable(Json.COMPACT.readValue(content, type));
         } catch (IOException e) {
-            throw FlowCutException.badInput(file, "not that of flowcut label: " + e.getMessage());
+            throw FlowCutException.badInput(file, "not written by flowcut label: " + e.getMessage());
         }
     }
 }

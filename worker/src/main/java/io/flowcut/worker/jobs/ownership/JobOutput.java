@@ -91,7 +91,7 @@ public record JobOutput(Location place) {
                 && isFolder
                 && Location.of(weights).uri().equals(place.resolve("model").uri())) {
             throw FlowCutException.config("network.weights: " + weights
-                    + ": the training would replace the model that it starts from; choose another output");
+                    + ": training would replace the model that it starts from; choose another output");
         }
     }
 

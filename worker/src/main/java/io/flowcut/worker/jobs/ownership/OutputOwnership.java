@@ -325,7 +325,7 @@ public final class OutputOwnership implements AutoCloseable {
     public void check() {
         if (lost) {
             throw FlowCutException.storage(
-                    folder, "was deleted, or another job has taken it while this process stood still", null);
+                    folder, "was deleted, or another job has taken it while this process was suspended", null);
         }
     }
 

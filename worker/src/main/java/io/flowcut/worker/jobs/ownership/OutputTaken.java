@@ -23,13 +23,13 @@ public final class OutputTaken extends FlowCutException {
 
     /** What the status of a job says that waits for the owner. */
     public String waits() {
-        return "waits for its output folder, which belongs to " + owner;
+        return "waiting for its output folder, which belongs to " + owner;
     }
 
     /** For a command that would run its job in the folder, where a second one on the same machine is a failure and no wrong usage. */
     public FlowCutException inACommand(Location folder) {
         return localJob.map(job ->
-                        FlowCutException.storage(folder, "another run is at work in this folder: the job " + job, this))
+                        FlowCutException.storage(folder, "another run is using this folder: the job " + job, this))
                 .orElse(this);
     }
 }

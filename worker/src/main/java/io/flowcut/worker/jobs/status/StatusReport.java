@@ -48,7 +48,7 @@ public record StatusReport(
                 : "the run's results";
         String remedy = tracking.getCloseTime() == null
                 ? "the workers keep trying"
-                : "the workers have given up, but flowcut tracking push " + output + " sends them";
+                : "the workers have stopped trying, but flowcut tracking push " + output + " sends them";
         return (status.open() ? "the latest counts" : results) + " (" + trouble + "); " + remedy;
     }
 }

@@ -67,8 +67,8 @@ record CacheFolders(ModelCache cache) {
                 return false;
             }
             if (!replace && !sameModel(target, digest)) {
-                String remedy = "; --replace puts this one in its place, --name adds it under another";
-                throw missingModel("model " + name, "another one of that name is in " + cache.root() + remedy);
+                String remedy = "; use --replace to replace it, or --name to choose another name";
+                throw missingModel("model " + name, "another model of that name is in " + cache.root() + remedy);
             }
             swap(finished, target);
             return true;

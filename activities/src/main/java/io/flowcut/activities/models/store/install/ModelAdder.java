@@ -142,7 +142,8 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
             throw missingModel(
                     source,
                     source.name().matches(".*\\.(pth|safetensors)")
-                            ? "weights alone are no model; give its name at the Hugging Face hub, or make one by"
+                            ? "weights alone are not a model; give its name on the Hugging Face hub, or export"
+                                    + " a model with"
                                     + " tools/models/export_models.py --checkpoint"
                             : "not a .py, .pt, .onnx or model folder");
         }
@@ -163,7 +164,7 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
         for (String name : others) {
             Path target = folder.resolve(name).normalize();
             if (!GOLDEN_NAME.matcher(name).matches() || !target.startsWith(folder) || Files.exists(target)) {
-                throw missingModel(cardFile, name + " is no file of its own in the folder");
+                throw missingModel(cardFile, name + " is not a regular file in the folder");
             }
             fetch(source.resolve(name), Files.createDirectories(target.getParent()));
         }
@@ -192,7 +193,7 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
             given = DetectorDescription.card(model, name, origin, request.classes(), file -> beside(source, file));
         }
         if (given.isEmpty() && !request.classes().isEmpty()) {
-            throw missingModel(source, "no detector that FlowCut knows; " + CLASSES_MISPLACED);
+            throw missingModel(source, "not a supported detector; " + CLASSES_MISPLACED);
         }
         ModelCard card = given.isPresent() ? given.get() : trial.describe(folder, engine, name, source.toString());
         return new Draft(card.as(name, digest, !right), given.isEmpty());
@@ -241,15 +242,16 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
         throw missingModel(
                 file,
                 expected.map(other -> "SHA-256 is " + actual + ", but " + other + " is expected; ")
-                                .orElse("no digest vouches for it; give the one that its author publishes by --sha256"
+                                .orElse("it has no checksum to verify; pass the one that its author publishes"
+                                        + " with --sha256"
                                         + " (the file's is " + actual + "), or ")
-                        + "--force takes it as it is");
+                        + "use --force to add it anyway");
     }
 
     private static String name(Request request, String otherwise) {
         String name = request.name().orElse(otherwise);
         if (!ModelCard.isName(name)) {
-            throw missingModel("model " + name, "not a name of a model; give one by --name");
+            throw missingModel("model " + name, "not a valid model name; set one with --name");
         }
         return name;
     }
@@ -271,7 +273,7 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
             finding = trial.measure(write(folder, card));
         }
         if (!finding.isRight() && !request.force()) {
-            throw missingModel(request.uri(), finding.text() + "; --force takes it all the same");
+            throw missingModel(request.uri(), finding.text() + "; use --force to add it anyway");
         }
         if (finding.alike() && !card.alike()) {
             card = card.withAlikeTokens();

@@ -141,7 +141,7 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
         }
         throw missingModel(
                 Path.of(source),
-                "gives " + tokens + " for an image of " + BARE_IMAGE + ", which is no grid of tokens; a network for"
+                "gives " + tokens + " for an image of " + BARE_IMAGE + ", which is not a grid of tokens; a network for"
                         + " features gives (1, tokens, features) or (1, features, rows, columns)");
     }
 

@@ -125,7 +125,8 @@ record PythonFiles(FileSystem files, Path folder) {
         for (String shard :
                 shards.valueStream().map(JsonNode::asText).distinct().toList()) {
             if (!ModelCard.isName(shard) || !shard.endsWith(".safetensors") || !copyIfPresent(published, shard)) {
-                throw missingModel(source, INDEX + " names " + shard + ", which is no safetensors file beside it");
+                throw missingModel(
+                        source, INDEX + " names " + shard + ", which is not a safetensors file in the same folder");
             }
         }
     }

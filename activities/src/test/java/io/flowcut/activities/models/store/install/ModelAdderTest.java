@@ -204,7 +204,7 @@ class ModelAdderTest {
 
         Path other = Files.copy(TestData.golden("vit").resolve("model.onnx"), work.resolve("vit.onnx"));
         Request another = forced(other);
-        assertRefused(another, "--replace puts this one in its place");
+        assertRefused(another, "use --replace to replace it");
         assertThat(cache.find("vit")).isEqualTo(good);
         Request asked =
                 new Request(another.uri(), another.sha256(), Optional.empty(), Optional.empty(), List.of(), true, true);
@@ -219,7 +219,7 @@ class ModelAdderTest {
             value = {
                 "a.pt|no model that PyTorch can load",
                 "a.onnx|no model that OnnxRuntime can load",
-                "a.pth|weights alone are no model",
+                "a.pth|weights alone are not a model",
                 "a.txt|not a .py, .pt, .onnx or model folder",
             })
     void whatIsNoModelIsRefusedInOneLine(String name, String cause) throws IOException {
@@ -305,7 +305,7 @@ class ModelAdderTest {
             adder = new ModelAdder(cache, files, trial, adder.hub());
             Location there = Location.of("s3://" + S3Server.BUCKET + "/models/forklifts");
             source.files().forEach((name, file) -> files.copy(Location.of(file), there.resolve(name)));
-            assertRefused(request(there.uri(), Optional.empty()), "no digest vouches for it");
+            assertRefused(request(there.uri(), Optional.empty()), "it has no checksum");
             assertThat(journal).doesNotExist();
 
             ModelCard card = adder.add(request(there.uri(), Optional.of(source.digest())))
@@ -334,7 +334,8 @@ class ModelAdderTest {
             assertThat(adder.add(request(there.uri(), Optional.empty())).comparisons())
                     .hasSize(2);
             String file = there + "/model.onnx";
-            assertRefused(request(file, Optional.empty()), "no digest vouches for it; give the one that its author");
+            assertRefused(
+                    request(file, Optional.empty()), "it has no checksum to verify; pass the one that its author");
             Optional<String> digest = Optional.of(Sha256.of(folder.resolve("model.onnx")));
             assertThat(adder.add(new Request(file, digest, Optional.empty(), Optional.empty(), List.of(), true, false))
                             .card()

@@ -54,8 +54,8 @@ class ModelTrialTest {
                 "backwards|false|: it leads from the second image to the first",
                 "exchanged|false|: it gives y before x",
                 "eighths|false|: its vectors are not in pixels but 0.125 (x) and 0.125 (y) times as long",
-                "wide-only|false|: it is right on images of 256x144 and not on others; if it takes images of one size",
-                "blue-first|false|: it takes blue first",
+                "wide-only|false|: it is right on images of 256x144 and not on others; if it accepts only one image size",
+                "blue-first|false|: it expects BGR",
             })
     void mistakesOfFlowAreNamed(String network, boolean right, String text) throws IOException {
         Finding finding = measure(network, "\"kind\": \"flow\"", SYMMETRIC);
