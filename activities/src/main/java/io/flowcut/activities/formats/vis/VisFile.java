@@ -198,6 +198,11 @@ public final class VisFile {
                         truth.videos.values().stream().map(Video::name).toList(),
                         videos.values().stream().map(Video::name).toList())
                 .forEach((given, own) -> truthOf.put(own, given));
+        Map<String, Integer> recorded = videos.values().stream()
+                .collect(Collectors.toMap(
+                        Video::name,
+                        part -> Math.max(part.wholeLength(), part.firstFrame() + part.length()),
+                        Math::max));
         Map<Video, PairedFrames> paired = new HashMap<>();
         annotations.replaceAll(entry -> {
             String place = ANNOTATIONS + "[" + entry.index() + "].video_id: ";
@@ -212,7 +217,10 @@ public final class VisFile {
             }
             framesOfTruth.put(
                     entry.index(),
-                    paired.computeIfAbsent(video, own -> PairedFrames.of(truth, named.get(0), this, own, pairing)));
+                    paired.computeIfAbsent(
+                            video,
+                            own -> PairedFrames.of(
+                                    truth, named.get(0), this, own, recorded.getOrDefault(own.name(), 0), pairing)));
             return new Entry(
                     entry.index(),
                     entry.offset(),
@@ -428,7 +436,7 @@ public final class VisFile {
     public boolean liesBetweenFrames(Entry entry, Video video) {
         PairedFrames frames = framesOfTruth.get(entry.index());
         return frames != null
-                && frames.predicted().length() > video.length()
+                && frames.hasUnlistedFrames()
                 && masks(entry, video).stream().allMatch(Optional::isEmpty);
     }
 

@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +76,72 @@ class VisFileTest {
         assertThatThrownBy(() -> VisFile.openResults(unknown, truth))
                 .hasMessageContaining("annotations[0].video_id")
                 .hasMessageContaining("no video w");
+    }
+
+    /** A video of the recording v, whose frames are numbered from {@code first}. */
+    private static String video(int id, int first, int length, String more) {
+        String names = IntStream.range(first, first + length)
+                .mapToObj("\"v/%05d.jpg\""::formatted)
+                .collect(Collectors.joining(", "));
+        return "{\"id\": %d, \"width\": 3, \"height\": 2, \"file_names\": [%s]%s}".formatted(id, names, more);
+    }
+
+    /** A file with one object, which is in the video 1 and has a mask for each x. */
+    private Path withObject(String name, String frames, String... videos) throws IOException {
+        String masks = frames.chars()
+                .mapToObj(frame -> frame == 'x' ? "{\"size\": [2, 3], \"counts\": \"06\"}" : "null")
+                .collect(Collectors.joining(", "));
+        return write(name, """
+            {"videos": [%s], "categories": [{"id": 1}],
+             "annotations": [{"id": 1, "video_id": 1, "category_id": 1, "score": 1, "segmentations": [%s]}]}
+            """.formatted(String.join(", ", videos), masks));
+    }
+
+    private static String framesWithMask(VisFile results, VisFile truth) {
+        return results.masks(results.annotations().get(0), truth.videos().get(1L)).stream()
+                .map(mask -> mask.isPresent() ? "x" : ".")
+                .collect(Collectors.joining());
+    }
+
+    /** The clip has the frames 4 to 6 of 10, and its object the first two of these. */
+    @ParameterizedTest
+    @CsvSource({
+        "0, ....xx...., outside the labelled clip",
+        "1, ....xx...., numbered from 1",
+        "5, x..,        outside the labelled clip",
+        "7, ..,         outside the labelled clip",
+        "0, xx.,        paired in their order"
+    })
+    void aClipIsPairedWithAnyFramesOfItsRecording(int first, String expected, String note) throws IOException {
+        VisFile truth = VisFile.open(withObject("gt.json", expected, video(1, first, expected.length(), "")));
+
+        VisFile results = VisFile.openResults(
+                withObject("labels.json", "xx.", video(1, 4, 3, ", \"first_frame\": 4, \"whole_length\": 10")), truth);
+
+        assertThat(framesWithMask(results, truth)).isEqualTo(expected);
+        assertThat(results.notes()).anyMatch(line -> line.contains(note));
+        assertThat(results.liesBetweenFrames(
+                        results.annotations().get(0), truth.videos().get(1L)))
+                .isEqualTo(!expected.contains("x"));
+    }
+
+    @Test
+    void aPartOfALongVideoIsPairedWithTheWholeVideo() throws IOException {
+        VisFile truth = VisFile.open(withObject("gt.json", "...xx..", video(1, 0, 7, "")));
+        Path parts = withObject(
+                "labels.json",
+                ".xx",
+                video(2, 0, 2, ""),
+                video(1, 2, 3, ", \"first_frame\": 2"),
+                video(3, 5, 2, ", \"first_frame\": 5"));
+
+        VisFile results = VisFile.openResults(parts, truth);
+
+        assertThat(framesWithMask(results, truth)).isEqualTo("...xx..");
+        assertThat(results.notes()).isEmpty();
+        VisFile longer = VisFile.open(withObject("longer.json", "...xx....", video(1, 0, 9, "")));
+        assertThatThrownBy(() -> VisFile.openResults(parts, longer))
+                .hasMessageContaining("has 7 frames, but the ground truth has 9, and none is named like its 00007");
     }
 
     /** Whole numbers may be written as 1.0, and ids may begin with 0. */
