@@ -39,6 +39,9 @@ public final class ClipChooser {
     /** What an empty clip is worth when clips are spread over time, in units of activity. */
     private static final double EMPTY_WORTH = 0.05;
 
+    /** A shot of fewer seconds has too few frames to label. It gives a clip only if such clips are wanted, or if its recording has no much longer shot. */
+    private static final double SHORTEST_SHOT = 0.9;
+
     /** Each candidate may be compared with so many objects of the footage to avoid, and with as many scenes. */
     private static final int MOST_AVOIDED = 20_000;
 
@@ -99,8 +102,15 @@ public final class ClipChooser {
     /** Offers the clips of a recording. */
     public void add(String name, Scan scan) {
         RangeSet<Double> taken = avoided.getOrDefault(name, TreeRangeSet.create());
+        double longest = scan.shots().stream()
+                .mapToDouble(shot -> shot.end() - shot.start())
+                .max()
+                .orElse(0);
+        double shortest = Math.min(SHORTEST_SHOT, Math.min(seconds, longest / 2));
         for (Scan.Shot shot : scan.shots()) {
-            candidates.addAll(new ShotTiling(recordings.size(), shot, seconds, taken).process());
+            if (shot.end() - shot.start() >= shortest) {
+                candidates.addAll(new ShotTiling(recordings.size(), shot, seconds, taken).process());
+            }
         }
         recordings.add(Recording.of(name, scan));
         NavigableSet<Double> middles = new TreeSet<>();

@@ -11,6 +11,7 @@ import io.flowcut.activities.select.ClipChoice.Clip;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +76,18 @@ class ClipChooserTest {
         chooser.add("short", Scans.of(1, "a"));
 
         assertThat(chooser.choose(5).clips()).extracting(Clip::frames).containsExactly(new FrameRange(0, 25));
+    }
+
+    @Test
+    void aFewFramesBetweenTwoCutsAreAClipOnlyIfTheirRecordingHasNothingElse() {
+        Scan.Sample active = new Scan.Sample(0, 0, 1, Optional.of(Scans.signature(3)), Scans.signature(2));
+        Scan.Shot glimpse = new Scan.Shot(new FrameRange(0, 2), 0, 0.08, false, List.of(active));
+        chooser.add("film", new Scan(List.of(glimpse, Scans.shot(1, 4, Scans.signature(1), second -> null))));
+        chooser.add("glimpse", new Scan(List.of(glimpse)));
+
+        assertThat(chooser.choose(5).clips())
+                .extracting(Clip::recording, Clip::frames)
+                .containsExactlyInAnyOrder(tuple(0, new FrameRange(25, 100)), tuple(1, new FrameRange(0, 2)));
     }
 
     @Test
