@@ -183,7 +183,6 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
         f"{name}-scene-seed-1": partial(self_trained, name, "--scene --set training.seed=1", name == "nuclei")
         for name in ("robots", "nuclei")
     },
-    **{f"sample-{kind}": partial(script, "sampling", kind) for kind in ("recording", "scenes")},
     "demo": lambda runs: printed(FLOWCUT, "demo", "--out", runs.out / "demo"),
     **{f"flow-{flow}": partial(compare_flow, flow) for flow in FLOWS},
     "doubts": doubts,
