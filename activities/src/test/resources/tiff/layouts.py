@@ -148,7 +148,7 @@ def ambiguous() -> None:
         write("unnamed.tif", planes("TC")),
         channel=2,
         planes=[1, 4, 7, 10, 13],
-        warning="is taken for 5 times of 3 channels",
+        warning="is read as 5 times of 3 channels",
     )
     case(write("positions.tif", planes("RT"), metadata={"axes": "RTYX"}), refusal="other axes than time")
     case(write("angles.ome.tif", planes("TA"), metadata={"axes": "TAYX"}), refusal="further axis")

@@ -127,7 +127,8 @@ final class ModelRegistry {
             }
             // No later push would change the name.
             String note = notRegistered(run, model)
-                    + "; the same training with another name registers it without training again (" + e.getMessage()
+                    + "; running the same command with another name registers it without training again ("
+                    + e.getMessage()
                     + ")";
             return Optional.of(note);
         }

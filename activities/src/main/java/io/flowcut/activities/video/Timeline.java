@@ -82,7 +82,7 @@ final class Timeline {
         int[] frames = restarts.build().toArray();
         if (frames.length > 0) {
             warnings.add("the time stamps start again at " + named(frames)
-                    + ", as in joined files; the parts are treated as consecutive");
+                    + ", as in joined files; the parts are treated as consecutive, without a pause");
         }
         return steps;
     }

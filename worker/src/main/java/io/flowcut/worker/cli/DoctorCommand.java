@@ -168,6 +168,6 @@ final class DoctorCommand extends BaseCommand {
         Tracking tracking = new Tracking(variables, new TrackedFiles(variables));
         return tracking.hasServer()
                 ? tracking.probe() + " answers"
-                : "not configured; runs wait in the output folder for flowcut tracking push";
+                : "not configured; runs are kept in the output folder until you run flowcut tracking push";
     }
 }

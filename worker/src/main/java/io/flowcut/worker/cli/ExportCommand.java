@@ -228,8 +228,8 @@ final class ExportCommand extends BaseCommand {
                         work);
                 return;
             }
-            note(
-                    "this export has the segments of one side, and no doubtful masks; to train on the dataset, export yolo, ytvis-frames, or coco to a folder");
+            note("this export has the segments of one split, and no doubtful masks; to train on the dataset,"
+                    + " export yolo, ytvis-frames, or coco to a folder");
         }
         new JobOutput(source).requirePublished(files);
         int waiting = PendingCorrections.finish(this::config, folder.toString(), this::note);

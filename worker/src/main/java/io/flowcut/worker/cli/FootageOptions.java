@@ -65,10 +65,10 @@ final class FootageOptions {
         channel.ifPresent(number -> settings.add("footage.channel=" + number));
         slice.ifPresent(number -> settings.add("footage.slice=" + number));
         if (arena.filter(file -> !FootageConfig.isArenaFile(file)).isPresent()) {
-            throw FlowCutException.config("--arena: " + arena.get() + " is no .yaml file; expected an arena.yaml");
+            throw FlowCutException.config("--arena: " + arena.get() + " is not a .yaml file; expected an arena.yaml");
         }
         if (arena.isPresent() && !region.isEmpty()) {
-            throw FlowCutException.config("--arena takes the place of --region; give one of them");
+            throw FlowCutException.config("--arena cannot be combined with --region");
         }
         arena.ifPresent(file -> settings.add("footage.region=" + file));
         if (!region.isEmpty()) {

@@ -71,7 +71,7 @@ final class GcCommand extends BaseCommand {
     void execute() {
         StorageConfig settings = config.load(environment()).storage();
         boolean configured = !settings.uri().isBlank();
-        require(configured || !out.isEmpty(), "which store? give an output folder, or --set storage.uri");
+        require(configured || !out.isEmpty(), "no store was given; pass an output folder, or --set storage.uri");
         require(days >= 0 && days <= 36_500, "--older-than: " + days + " is not allowed; allowed: 0 to 36500 days");
         String ownStore = configured ? "" : Output.defaultStore(out);
         boolean found = configured

@@ -71,11 +71,11 @@ final class ImportCommand extends BaseCommand {
             printf("%s: %s%n", imported.video(), changes.corrections().isEmpty() ? "nothing was changed" : counts);
             if (changes.outdated() > 0) {
                 note(imported.video() + " was labelled again since the export: " + changes.outdated()
-                        + " untouched tracks of the file are left out; --approve takes them");
+                        + " untouched tracks of the file are left out; use --approve to import them");
             }
             if (changes.kept() > 0) {
                 note(imported.video() + ": " + changes.kept()
-                        + " tracks keep corrections that the file lacks; --overwrite takes them back");
+                        + " tracks keep corrections that the file lacks; use --overwrite to revert them");
             }
             if (!changes.deletedChecked().isEmpty()) {
                 note(imported.video() + ": the file lacks the checked tracks " + changes.deletedChecked()

@@ -98,7 +98,8 @@ class LabelCommand extends BaseCommand {
         if (learns(loaded)) {
             require(
                     !preview,
-                    "--preview: learning takes as long for a sample; --prompts with --preview shows how your labels are read");
+                    "--preview: cannot be combined with --learn-from, since training on a sample takes just as"
+                            + " long; use --prompts with --preview to see how your labels are read");
             loaded.training().checkSizes();
             LearningJob learning = new LearningJob(job.inputs(), job.name(), out, replace.wanted);
             LearningJob.Learned learned = run(learning, loaded, out, temporal.services(environment()), output);

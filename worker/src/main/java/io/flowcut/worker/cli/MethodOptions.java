@@ -114,7 +114,7 @@ final class MethodOptions {
         detector.ifPresent(model -> settings.add("detector.model=" + forAllWorkers(notBlank(model, "--detector"))));
         prompts.ifPresent(path -> settings.add("prompts.path=" + notBlank(path, "--prompts")));
         if (learnFrom.isPresent() && prompts.isPresent()) {
-            throw FlowCutException.config("--learn-from takes the place of --prompts; give one of them");
+            throw FlowCutException.config("--learn-from cannot be combined with --prompts");
         }
         learnFrom.ifPresent(path ->
                 settings.addAll(List.of("prompts.path=" + notBlank(path, "--learn-from"), "prompts.learn=true")));

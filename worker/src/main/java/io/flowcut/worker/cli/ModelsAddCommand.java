@@ -133,10 +133,10 @@ final class ModelsAddCommand extends BaseCommand {
         // A detector resizes images by itself.
         fixed.filter(size -> about.detector().isEmpty())
                 .ifPresent(size -> printf(
-                        "%s: its graph has a fixed input size: it takes images of %s alone%s%n",
+                        "%s: its graph has a fixed input size: it accepts only images of %s%s%n",
                         about.name(), size, about.patch() > 0 ? " (--set features.size=" + size + ")" : ""));
         if (about.origin().unverified()) {
-            printf("%s: unverified: no digest vouches for it%n", about.name());
+            printf("%s: unverified: it has no checksum%n", about.name());
         }
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("name", about.name());

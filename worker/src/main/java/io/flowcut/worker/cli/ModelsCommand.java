@@ -52,7 +52,7 @@ final class ModelsCommand extends BaseCommand {
             List<Map<String, Object>> models =
                     cache.names().stream().map(name -> line(cache, name)).toList();
             if (models.isEmpty()) {
-                terminal().say("no model in " + cache.root() + " (flowcut models add brings models in)");
+                terminal().say("no model in " + cache.root() + " (add models with flowcut models add)");
             }
             json.print(terminal(), Map.of("cache", cache.root().toString(), "models", models));
         }

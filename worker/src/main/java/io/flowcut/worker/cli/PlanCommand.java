@@ -230,7 +230,7 @@ final class PlanCommand extends BaseCommand {
                     estimate.trackingActions().orElseThrow());
             double rate = estimate.actionsPerSecond().orElseThrow();
             printf(
-                    "that is %.1f actions a second%s%n",
+                    "that is %.1f actions per second%s%n",
                     rate,
                     rate > CLOUD_ACTIONS_PER_SECOND
                             ? "; Temporal Cloud throttles a namespace at " + CLOUD_ACTIONS_PER_SECOND
@@ -241,7 +241,9 @@ final class PlanCommand extends BaseCommand {
                     "S3 and Temporal: not known, since the measured run does not have the plans of its videos; label the sample again");
         }
         println("stored labels: "
-                + estimate.labelBytes().map(PlanCommand::size).orElse("not known, since none lie beside run.json"));
+                + estimate.labelBytes()
+                        .map(PlanCommand::size)
+                        .orElse("not known, since there are none next to run.json"));
         println("stored artifacts: "
                 + estimate.artifactBytes()
                         .map(PlanCommand::size)

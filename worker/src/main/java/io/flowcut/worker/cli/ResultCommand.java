@@ -59,7 +59,7 @@ final class ResultCommand extends BaseCommand {
     public Integer call() {
         refuseIf(out.isEmpty(), "without --out", "--replace");
         FlowCutConfig loaded = config.load(environment());
-        StopSignal stop = Signals.install(terminal(), "stopping; the job goes on");
+        StopSignal stop = Signals.install(terminal(), "stopping; the job keeps running");
         RunTracking tracking = new RunTracking(environment(), price);
         ProgressDisplay display = new ProgressDisplay(program(), output.quiet);
         try (RemoteService service = temporal.connect(environment());

@@ -171,8 +171,8 @@ final class ReviewCommand extends BaseCommand {
                     terminal(),
                     "stopping; the labels and the report get the last edits (a second signal stops at once)");
             if (!proxy.map(PublicUrl::isEncrypted).orElse(server.isLoopback())) {
-                note(
-                        "other machines can connect; whoever has the address can edit, and the connection is not encrypted");
+                note("other machines can connect; anyone with the address can edit, and the connection is"
+                        + " not encrypted");
             } else if (!server.isLoopback()) {
                 note("the connection from the proxy to this server is not encrypted");
             }
@@ -183,7 +183,7 @@ final class ReviewCommand extends BaseCommand {
             estimate = server.estimate();
             if (server.unfinished() > 0) {
                 note("marked objects that wait for propagation: " + server.unfinished()
-                        + "; the next review of this folder goes on with them");
+                        + "; the next review of this folder resumes them");
             }
         }
         estimate.ifPresent(one -> {
@@ -200,7 +200,7 @@ final class ReviewCommand extends BaseCommand {
         JobOutput output = JobOutput.of(out);
         try (AnyFiles files = new AnyFiles(settings.storage().options(""))) {
             if (output.hasLabels(files)) {
-                note(out + " has labels already, so the review goes on with its videos"
+                note(out + " already has labels, so the review continues with its videos"
                         + (start.isEmpty() && end.isEmpty()
                                 ? ""
                                 : " and their frames; for other frames, name another --out"));

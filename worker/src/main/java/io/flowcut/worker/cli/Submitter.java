@@ -40,8 +40,8 @@ record Submitter(BaseCommand command, TemporalOptions temporal, Optional<Priorit
         }
         String what = switch (job.state()) {
             case STARTED -> job.videos() == 0 ? "submitted" : "submitted, " + Markdown.count(job.videos(), "video");
-            case RUNNING -> "is running already";
-            case DONE -> "is done already (--again runs it again)";
+            case RUNNING -> "is already running";
+            case DONE -> "is already done (--again runs it again)";
         };
         if (!quiet()) {
             command.terminal().say("job " + what + "; output " + job.output());

@@ -50,7 +50,7 @@ final class TemporalCommand extends BaseCommand {
             try (RemoteService service = temporal.connect(environment())) {
                 List<String> registered = new ServiceSetup(service.client()).registerSearchAttributes();
                 String done = registered.isEmpty()
-                        ? "all search attributes are there already"
+                        ? "all search attributes are already registered"
                         : "registered " + String.join(", ", registered);
                 printf("%s in the namespace %s%n", done, service.connection().namespace());
                 service.backlogWarning().ifPresent(this::note);

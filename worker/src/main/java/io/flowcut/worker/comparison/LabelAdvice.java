@@ -33,7 +33,7 @@ record LabelAdvice(Optional<Double> agreement, double steadiness, Optional<Doubl
      */
     Advice ofLabelled(double growth, boolean byAPerson) {
         if (byAPerson) {
-            return advice(Advice.LABELS, "they have a person's work, which the model's labels lack");
+            return advice(Advice.LABELS, "they include manual work that the model's labels lack");
         }
         if (agreement.isEmpty()) {
             return advice(Advice.LABELS, "no confirmed track was held back to evaluate the model on");

@@ -7,7 +7,7 @@ import io.flowcut.workflows.config.Settings.Setting;
 @Section("log")
 public record LogConfig(
         @Setting(
-                value = "text, or json: one object a line, with the ids of workflow, activity and video",
+                value = "text, or json: one object per line, with the workflow, activity and video ids",
                 oneOf = {"text", "json"})
         String format) {
     public static final LogConfig DEFAULT = new LogConfig("text");

@@ -31,11 +31,12 @@ public record ModelsConfig(
         @Setting(value = "threads that one model may use; 0 = one per core", min = 0, max = 256)
         int threads,
 
-        @Setting("the Python that runs detectors in Python: a path, or a name on the PATH")
+        @Setting("the interpreter for Python detectors: a path, or a name on the PATH")
         String python,
 
         @Setting(
-                value = "seconds that a detector in Python may take to load, or for one batch, before it is restarted",
+                value = "timeout in seconds for a Python detector to load or to process one batch, after which"
+                        + " it is restarted",
                 min = 1,
                 max = 600)
         int pythonTimeout,

@@ -22,12 +22,10 @@ public record StorageConfig(
                 "artifact store: a folder, a file: URI or s3://bucket/prefix; empty = .flowcut/artifacts in the output")
         String uri,
 
-        @Setting("URL of an S3-compatible service, such as http://minio:9000; empty = AWS, or what AWS_ENDPOINT_URL"
-                + " says")
+        @Setting("URL of an S3-compatible service, such as http://minio:9000; empty = AWS, or AWS_ENDPOINT_URL if set")
         String endpoint,
 
-        @Setting("region of S3; empty = what AWS_REGION or the profile says; with an endpoint, us-east-1 when neither"
-                + " does")
+        @Setting("S3 region; empty = from AWS_REGION or the profile, or us-east-1 with an endpoint if neither is set")
         String region,
 
         @Setting("whether URLs name the bucket in the path instead of the host name; most services"
@@ -48,13 +46,13 @@ public record StorageConfig(
         String scratch,
 
         @Setting(
-                value = "bytes that scratch may take; the least recently used files are removed first",
+                value = "maximum size of scratch in bytes; the least recently used files are removed first",
                 min = 0,
                 max = 1e14)
         long scratchLimit,
 
-        @Setting(
-                "video codecs that this process decodes beside the usual ones, as ffprobe names them, such as binkvideo,smackvideo")
+        @Setting("additional video codecs that this process may decode, by their ffprobe names, such as"
+                + " binkvideo,smackvideo")
         String extraCodecs) {
     private static final String ENDPOINTS =
             "http://HOST:PORT or https://HOST:PORT, without credentials, path and query";

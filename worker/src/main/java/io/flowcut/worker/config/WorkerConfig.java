@@ -20,13 +20,13 @@ public record WorkerConfig(
         int gracePeriod,
 
         @Setting(
-                value = "MiB of memory for the frames that this process is working on; a larger frame is processed"
+                value = "memory in MiB for the frames being processed; a larger frame is processed"
                         + " alone; 0 = two fifths of the Java heap",
                 min = 0,
                 max = 1 << 20)
         int memory,
 
-        @Setting("Worker Deployment that the worker belongs to, for rolling upgrades; empty = without versions")
+        @Setting("Worker Deployment that the worker belongs to, for rolling upgrades; empty = no versioning")
         String deployment,
 
         @Setting("build id of the worker in its deployment; empty = version and commit of the program")

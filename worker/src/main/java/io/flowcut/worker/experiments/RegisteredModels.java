@@ -75,7 +75,7 @@ public final class RegisteredModels {
         } catch (TrackingException e) {
             LOG.info("the champion of {} is not known: {}", name, e.getMessage());
             return Optional.of(
-                    Contest.against("", 0, "").preventedBy("the registry did not answer when the training began"));
+                    Contest.against("", 0, "").preventedBy("the registry did not answer when training began"));
         }
         return champion.map(version -> contest(version, storage));
     }

@@ -178,7 +178,7 @@ class CollectionTest extends CommandTest {
         assertThat(folder.resolve("out/report.html")).content().contains("are shown in grey: a\"");
         drawACar("a");
         succeed("export", path("out"), "--format", "table", "--out", path("table.csv"));
-        assertThat(err.toString()).doesNotContain("the frames have no times");
+        assertThat(err.toString()).doesNotContain("the frames have no timestamps");
     }
 
     @Test

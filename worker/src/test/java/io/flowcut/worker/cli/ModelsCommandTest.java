@@ -86,7 +86,7 @@ class ModelsCommandTest {
         assertThat(models("add", file.toString(), "--sha256", "12")).isEqualTo(ExitCode.USAGE);
         assertThat(models("add", file.toString(), "--sha256", "0".repeat(64), "--force"))
                 .isEqualTo(ExitCode.DONE);
-        assertThat(out).contains("vit: unverified: no digest vouches for it");
+        assertThat(out).contains("vit: unverified: it has no checksum");
     }
 
     @Test

@@ -101,7 +101,7 @@ class SelectTest {
         assertThat(keys()).containsAllEntriesOf(stored).hasSize(2 * stored.size());
 
         Files.writeString(out().resolve("clips.csv"), "path\nmine.mp4\n");
-        assertThat(select().err()).contains("clips.csv: is in the way", "--replace");
+        assertThat(select().err()).contains("clips.csv: already exists", "--replace");
         assertThat(rows()).containsExactly("mine.mp4");
         assertThat(select("--replace").exitCode()).isEqualTo(3);
 

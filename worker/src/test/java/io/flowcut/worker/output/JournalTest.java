@@ -221,7 +221,7 @@ class JournalTest {
             commit.run();
             committed.add(writer);
         } catch (FlowCutException e) {
-            assertThat(e).hasMessageMatching(".*another (writer has taken it|run is at work).*");
+            assertThat(e).hasMessageMatching(".*another (writer has taken it|run is using this folder).*");
         }
     }
 

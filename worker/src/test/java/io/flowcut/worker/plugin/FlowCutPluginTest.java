@@ -156,11 +156,11 @@ class FlowCutPluginTest {
             Files.writeString(own.resolve("config.json"), "the user's");
             Map<String, Object> assembly = Map.of("labels", out.toString(), "output", own.toString());
             assertThatThrownBy(() -> run(client, "AssembleDataset", assembly))
-                    .hasStackTraceContaining("train.json: is in the way");
+                    .hasStackTraceContaining("train.json: already exists");
             run(client, "AssembleDataset", Map.of("labels", out.toString(), "output", own.toString(), "replace", true));
             assertThatThrownBy(() ->
                             run(client, "TrainModel", Map.of("dataset", own.toString(), "output", own.toString())))
-                    .hasStackTraceContaining("config.json: is in the way");
+                    .hasStackTraceContaining("config.json: already exists");
 
             factory.shutdown();
             factory.awaitTermination(20, TimeUnit.SECONDS);

@@ -250,7 +250,8 @@ class LearnFromTest {
         assertThat(label("videos", path("out"), labels(0), "--set=fixed.camera=always")
                         .err())
                 .contains("--learn-from cannot be combined");
-        assertThat(label("videos", path("out"), labels(0), "--prompts=x").err()).contains("give one of them");
+        assertThat(label("videos", path("out"), labels(0), "--prompts=x").err())
+                .contains("cannot be combined with --prompts");
         assertThat(label("out", path("out"), labels(0)).err()).contains("name the videos");
         assertThat(label("videos", path("out"), path("missing")).err()).contains(path("missing") + ": no such");
     }

@@ -127,7 +127,7 @@ class SelfTrainingTest {
                     .isEqualTo(total);
 
             assertThat(compared.at("/advice/use").asText()).isEqualTo("labels");
-            assertThat(printed).contains("labels     clip: they have a person's work", "the model fails its check");
+            assertThat(printed).contains("labels     clip: they include manual work", "the model fails its check");
             assertThat(s3.keys("loop/mirrored/masks/")).hasSize(8);
             assertThat(s3.file("loop/dataset/pseudo-labels.png")).isNotEmptyFile();
             assertChanged("labels", "dropped", compared);

@@ -85,7 +85,7 @@ class JobsTest {
             assertThat(first.exitCode()).as(first.err()).isZero();
             Cluster.Run second = cluster.run("temporal", "init");
             assertThat(second.exitCode()).as(second.err()).isZero();
-            assertThat(second.out()).contains("all search attributes are there already");
+            assertThat(second.out()).contains("all search attributes are already registered");
         }
     }
 

@@ -18,7 +18,7 @@ public record AssemblyConfig(
         int maxGap,
         double minIou,
 
-        @Setting(value = "mean quality score that the masks of an instance must reach", min = 0, max = 1)
+        @Setting(value = "minimum mean quality score of an instance's masks", min = 0, max = 1)
         double minScore,
 
         double minArea,
@@ -35,18 +35,18 @@ public record AssemblyConfig(
         @Setting(value = "random seed that decides which videos are kept for validation", min = 0, max = 1e9)
         int seed,
 
-        @Setting(
-                "words that decide how annotated datasets are read, such as no-crowds (docs/prompts.md); empty = what the files show")
+        @Setting("format options for annotated datasets, such as no-crowds (docs/prompts.md); empty = detected"
+                + " from the files")
         @Added
         String format,
 
-        @Setting(
-                "whether only the pseudo-labels that evidence confirms are taught, with refuted ones as negatives and doubtful ones ignored; the default of self-train is true")
+        @Setting("whether to train only on confirmed pseudo-labels, with refuted ones as negatives and doubtful"
+                + " ones ignored; true by default for self-train")
         @Added
         boolean confirm,
 
-        @Setting(
-                "with assembly.confirm: the output folder of a second labelling of the same videos, which has to agree; self-train makes one of mirrored copies")
+        @Setting("with assembly.confirm: a second output for the same videos, which must agree with a"
+                + " pseudo-label to confirm it; self-train creates one from mirrored copies")
         @Added
         String copy,
 
@@ -55,8 +55,8 @@ public record AssemblyConfig(
         @Added
         boolean pairsOnly,
 
-        @Setting(
-                "the classes of the dataset, as a list or a file like classes.names, in which the phrases of a class are the classes that it joins; empty = all")
+        @Setting("the classes of the dataset, as a list or a file like classes.names, in which each class lists"
+                + " the classes to merge into it; empty = all")
         @Added
         String classes)
         implements Strict {

@@ -8,16 +8,16 @@ import io.flowcut.workflows.upgrade.Strict;
 @Section("chunk")
 public record ChunkConfig(
         @Setting(
-                value =
-                        "frames in a chunk, the unit of work on one host; when a host is lost, its unfinished"
-                                + " chunks are computed again. Unless this is changed, a detector with masks takes up to 640, and stores checkpoints",
+                value = "frames per chunk, the unit of work on one host; a lost host's unfinished chunks are"
+                        + " computed again. At the default value, a detector that returns masks uses up"
+                        + " to 640 frames, with checkpoints",
                 min = 1,
                 max = 1000)
         int frames,
 
         @Setting(
-                value =
-                        "chunks of one video that are processed at the same time; see dataset.parallelism for more on a Temporal service",
+                value = "chunks of one video that are processed at the same time; on a Temporal service, see"
+                        + " also dataset.parallelism",
                 min = 1,
                 max = 64)
         int parallelism,
@@ -29,8 +29,8 @@ public record ChunkConfig(
         int heartbeatTimeout,
 
         @Setting(
-                value = "hosts that a chunk may lose before it goes to the queue ondemand, whose machines"
-                        + " are not preempted; 0 = it never goes there",
+                value = "preemptions after which a chunk moves to the ondemand queue, whose machines are not"
+                        + " preempted; 0 = never",
                 min = 0,
                 max = 9)
         int maxPreemptions)

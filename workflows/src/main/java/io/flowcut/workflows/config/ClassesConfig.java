@@ -16,12 +16,12 @@ import java.util.regex.Pattern;
  */
 @Section("classes")
 public record ClassesConfig(
-        @Setting(
-                "the classes in the order of their numbers, such as person,car,dog; or a file of classes: YAML, text, CSV or JSON")
+        @Setting("the class names in the order of their ids, such as person,car,dog; or a file of classes: YAML,"
+                + " text, CSV or JSON")
         String names,
 
-        @Setting(
-                "names tracks by example instead of by text: a folder of CLASS/*.jpg, or an output folder in which people named tracks")
+        @Setting("classifies tracks by example instead of by text: a folder of CLASS/*.jpg, or an output folder"
+                + " with manually classified tracks")
         String examples,
 
         @Setting(
@@ -31,15 +31,16 @@ public record ClassesConfig(
         int clusters,
 
         @Setting(
-                value = "the model that names tracks by text: SigLIP 2, by its name in the model cache",
+                value = "the model that classifies tracks by text: SigLIP 2, by its name in the model cache",
                 form = Settings.Form.MODEL)
         String model,
 
-        @Setting("by text: phrases that compete with the classes; a track that fits one of them best has no class")
+        @Setting("when classifying by text: background phrases; a track that matches one of them best gets no class")
         String background,
 
         @Setting(
-                value = "by example: a track has no class if its cosine similarity to every example is lower",
+                value = "when classifying by example: minimum cosine similarity to an example for a track to"
+                        + " get a class",
                 min = -1,
                 max = 1)
         double minSimilarity,
@@ -73,8 +74,7 @@ public record ClassesConfig(
             ClassNames.check(ClassNames.split(names), "classes.names");
         }
         if (clusters > 0 && !(names.isEmpty() && examples.isEmpty())) {
-            throw FlowCutException.config(
-                    "classes.clusters: clusters are for tracks without names; leave out the classes and examples");
+            throw FlowCutException.config("classes.clusters: cannot be combined with classes or examples");
         }
     }
 

@@ -16,7 +16,7 @@ import io.flowcut.workflows.upgrade.Strict;
  */
 @Section("crf")
 public record CrfConfig(
-        @Setting("whether masks are refined by a dense CRF, or those of the default trained model by a guided filter")
+        @Setting("whether masks are refined by a dense CRF, or by a guided filter for the default trained model")
         boolean enabled,
 
         @Setting(value = "maximum number of mean-field iterations", min = 1, max = 100)
@@ -31,8 +31,8 @@ public record CrfConfig(
         double minIou,
 
         @Setting(
-                value =
-                        "longer side in pixels up to which frames are refined at full size; larger frames are scaled down to it",
+                value = "maximum length in pixels of a frame's longer side during refinement; larger frames are"
+                        + " scaled down",
                 min = 64,
                 max = 8192)
         int maxSide,

@@ -20,21 +20,21 @@ public record DetectorConfig(
         String model,
 
         @Setting(
-                value = "confidence from which a detection reaches the labels; weaker detections only continue tracks;"
+                value = "minimum confidence of a detection; weaker detections can only continue existing tracks;"
                         + " 0 = the score in the detector's card",
                 min = 0,
                 max = 1)
         double minScore,
 
         @Setting(
-                value =
-                        "key frames a second, in which the detector runs; 0 = every frame; -1 = every frame for a model that gives masks, and 5 for one that gives boxes",
+                value = "frames per second on which the detector runs; 0 = every frame; -1 = every frame for a"
+                        + " model that returns masks, and 5 for one that returns boxes",
                 min = -1,
                 max = 1000)
         double rate,
 
         @Setting(
-                value = "tiles along each side of a frame that the detector also sees, for small objects; 1 = none",
+                value = "tiles per side for additional tiled inference, which finds small objects; 1 = no tiling",
                 min = 1,
                 max = 8)
         int tiles,
@@ -45,8 +45,7 @@ public record DetectorConfig(
         boolean withMotion,
 
         @Setting(
-                value =
-                        "the SHA-256 that a detector in Python must have; empty = the one that it has when the job begins",
+                value = "required SHA-256 of a Python detector; empty = its SHA-256 when the job starts",
                 form = Settings.Form.DIGEST_OR_EMPTY)
         @Added
         String sha256,

@@ -22,8 +22,8 @@ public record FeaturesConfig(
                 form = Settings.Form.FEATURE_SIZE)
         String size,
 
-        @Setting(
-                "whether cuts by DINOv2 use the features of the flow's colour image, as the paper and other networks do; otherwise they use the motion against the camera, which is better")
+        @Setting("whether cuts by DINOv2 use the features of the flow's colour image, as the paper and other"
+                + " networks do; otherwise they use the motion relative to the camera, which is better")
         @Added
         boolean flowImage)
         implements Strict {

@@ -8,8 +8,7 @@ import io.flowcut.workflows.upgrade.Strict;
 @Section("fixed")
 public record FixedConfig(
         @Setting(
-                value =
-                        "whether objects are found by background subtraction: in the shots that it suits, in the whole video, or never",
+                value = "when background subtraction is used: in suitable shots, in the whole video, or never",
                 oneOf = {FixedConfig.AUTO, FixedConfig.ALWAYS, FixedConfig.NEVER})
         String camera,
 

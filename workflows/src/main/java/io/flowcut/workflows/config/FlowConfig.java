@@ -14,8 +14,8 @@ public record FlowConfig(
         String model,
 
         @Setting(
-                value =
-                        "distance in frames over which optical flow is estimated; footage.autoStride adapts to slow motion without it",
+                value = "distance in frames over which optical flow is estimated; footage.autoStride handles"
+                        + " slow motion automatically",
                 min = 1,
                 max = 16)
         int stride,

@@ -28,16 +28,17 @@ public record FootageConfig(
         String end,
 
         @Setting(
-                value = "frames a second to label; the frames between them get no labels; 0 = all frames",
+                value = "frames per second to label; the frames between them get no labels; 0 = all frames",
                 min = 0,
                 max = 10000)
         double fps,
 
-        @Setting(
-                "what to look at: rectangles X,Y,WIDTH,HEIGHT in pixels, percent or fractions, or mask images (white = inside), separated by semicolons; or an arena.yaml with regions; empty = the whole frame")
+        @Setting("the region to label: rectangles X,Y,WIDTH,HEIGHT in pixels, percent or fractions, or mask"
+                + " images (white = inside), separated by semicolons; or an arena.yaml with regions;"
+                + " empty = the whole frame")
         String region,
 
-        @Setting("what to ignore, written like footage.region")
+        @Setting("areas to ignore, written like footage.region")
         String ignore,
 
         @Setting("whether bars around the image are detected and cropped")
@@ -47,8 +48,8 @@ public record FootageConfig(
                 "whether overlays are detected and ignored: running clocks, and with a moving camera also logos and subtitles")
         boolean ignoreOverlays,
 
-        @Setting(
-                "whether slow motion and high frame rates are worked on at a larger stride; a flow.stride above 1 also turns this off")
+        @Setting("whether slow motion and high frame rates are processed at a larger stride; a flow.stride above"
+                + " 1 also turns this off")
         boolean autoStride,
 
         @Setting("whether HDR video (PQ, HLG) is tone-mapped to SDR")

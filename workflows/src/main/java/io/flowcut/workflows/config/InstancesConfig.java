@@ -24,8 +24,8 @@ public record InstancesConfig(
         @Added
         boolean coarseOnly,
 
-        @Setting(
-                "whether the instance network follows objects of all sizes in every shot, also where its sample frames show no crowd")
+        @Setting("whether tiled inference tracks objects of all sizes in every shot, even if the sample frames"
+                + " show no crowd")
         @Added
         boolean alwaysTiled)
         implements Strict {

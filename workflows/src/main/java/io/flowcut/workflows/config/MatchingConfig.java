@@ -8,9 +8,9 @@ import io.flowcut.workflows.upgrade.Strict;
 @Section("matching")
 public record MatchingConfig(
         @Setting(
-                value =
-                        "maximum gap between two matched masks; a track that is not seen for longer ends. It counts key frames with a detector,"
-                                + " tiled inference or the default trained model, and otherwise frames",
+                value = "maximum gap between two matched masks, after which a track ends. It is counted in key"
+                        + " frames with a detector, tiled inference or the default trained model, and"
+                        + " otherwise in frames",
                 min = 1,
                 max = 64)
         int maxGap,
@@ -26,18 +26,18 @@ public record MatchingConfig(
         int relinkGap,
 
         @Setting(
-                value =
-                        "frames that a track must be seen in, or half of the video if that is fewer. The default does not apply to a detector",
+                value = "minimum number of frames in a track, capped at half of the video. The default value"
+                        + " does not apply to a detector",
                 min = 1,
                 max = 10000)
         int minTrackFrames,
 
-        @Setting(value = "quality score that a mask must reach to be matched", min = 0, max = 1)
+        @Setting(value = "minimum quality score for a mask to be matched", min = 0, max = 1)
         double minMaskScore,
 
         @Setting(
-                value =
-                        "score that a track must reach to be in annotations.json; it estimates the IoU with the object. The default does not apply to a detector",
+                value = "minimum score for a track to be in annotations.json; the score estimates the IoU with"
+                        + " the object. The default value does not apply to a detector",
                 min = 0,
                 max = 1)
         double minTrackScore)

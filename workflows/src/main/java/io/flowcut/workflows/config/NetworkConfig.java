@@ -69,8 +69,8 @@ public record NetworkConfig(
         String head,
 
         @Setting(
-                value =
-                        "for the backbone scene: frames are resized so that a usual object is about this many pixels across; 0 = 32",
+                value = "for the backbone scene: frames are resized so that a typical object is about this many"
+                        + " pixels across; 0 = 32",
                 min = 0,
                 max = 256)
         @Added

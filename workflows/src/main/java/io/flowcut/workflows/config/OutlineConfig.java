@@ -15,8 +15,8 @@ public record OutlineConfig(
                 form = Settings.Form.MODEL)
         String model,
 
-        @Setting(
-                "whether SAM works as published: at 1,024 pixels, in every frame and with its whole memory; meant for a GPU")
+        @Setting("whether SAM runs as published: at 1,024 pixels, on every frame and with its full memory bank;"
+                + " meant for a GPU")
         @Added
         boolean fullQuality)
         implements Strict {

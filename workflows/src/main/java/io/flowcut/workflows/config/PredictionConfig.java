@@ -16,15 +16,15 @@ public record PredictionConfig(
                 form = Settings.Form.MODEL_OR_EMPTY)
         String model,
 
-        @Setting(value = "frames that pass through the network at a time", min = 1, max = 256)
+        @Setting(value = "frames per batch", min = 1, max = 256)
         int batch,
 
-        @Setting(value = "confidence that a predicted instance must reach", min = 0, max = 1)
+        @Setting(value = "minimum confidence of a predicted instance", min = 0, max = 1)
         double minScore,
 
         @Setting(
-                value =
-                        "key frames a second, in which the model runs; 0 = 8 and fewer where little changes, or every frame for the model of a scene and for one that predicts no boxes",
+                value = "frames per second on which the model runs; 0 = up to 8, depending on how much changes,"
+                        + " or every frame for scene models and models that predict no boxes",
                 min = 0,
                 max = 1000)
         @Added

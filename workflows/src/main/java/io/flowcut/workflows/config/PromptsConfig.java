@@ -20,37 +20,36 @@ public record PromptsConfig(
         String path,
 
         @Setting(
-                value = "whether the labels count frames from 0 or from 1; auto = as their files or their format say",
+                value = "whether the labels count frames from 0 or from 1; auto = detected from the files or"
+                        + " their format",
                 form = Settings.Form.FIRST_FRAME)
         String firstFrame,
 
         @Setting(
-                value =
-                        "WIDTHxHEIGHT of the resized or stretched copy that the labels were drawn on; empty = what they say, or the size of the video",
+                value = "WIDTHxHEIGHT of the resized or stretched copy that the labels were drawn on; empty ="
+                        + " the size in the label files, or else that of the video",
                 form = Settings.Form.SIZE_OR_EMPTY)
         String size,
 
-        @Setting("whether the labels leave objects out, which are then found and added")
+        @Setting("whether to find and add the objects that the labels leave out")
         boolean addMissing,
 
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Labels> labels,
 
-        @Setting(
-                "words that decide how the labels are read, such as yolo,pose (docs/prompts.md); empty = what the files show")
+        @Setting("format options for the labels, such as yolo,pose (docs/prompts.md); empty = detected from the files")
         @Added
         String format,
 
         @Setting(
-                value =
-                        "for labels that number sampled frames: the frames of the video from one sample to the next; 0 = as"
-                                + " their images show, or else 1",
+                value = "for labels that number sampled frames: the number of video frames between two samples;"
+                        + " 0 = detected from the images, or else 1",
                 min = 0,
                 max = 1_000_000)
         @Added
         double step,
 
-        @Setting(
-                "whether a model learns from the labels and finds the objects of all other frames, where SAM would follow them (docs/learning.md)")
+        @Setting("whether to train a model on the labels to label all other frames, instead of propagating them"
+                + " with SAM (docs/learning.md)")
         @Added
         boolean learn)
         implements Strict {

@@ -19,27 +19,26 @@ public record RoundsConfig(
                 max = 20)
         int count,
 
-        @Setting(value = "confidence that a predicted track must reach to become a pseudo-label", min = 0, max = 1)
+        @Setting(value = "minimum confidence for a predicted track to become a pseudo-label", min = 0, max = 1)
         double minConfidence,
 
         double minAgreement,
 
         @Setting(
-                value =
-                        "score on held-back confirmed tracks below which a model fails its check; the default of self-train is 0.55",
+                value = "minimum score on held-back confirmed tracks for a model to pass its check; 0.55 by"
+                        + " default for self-train",
                 min = 0,
                 max = 1)
         @Added
         double minScore,
 
-        @Setting(
-                "for self-train: whether a mirrored copy of each video is labelled too, and has to agree with a confirmed pseudo-label; its default there is true")
+        @Setting("for self-train: whether a mirrored copy of each video is labelled too, and must agree with a"
+                + " pseudo-label to confirm it; true by default for self-train")
         @Added
         boolean mirroredCopy,
 
         @Setting(
-                value =
-                        "for self-train: the number of parts of the videos that each round labels; 0 = all videos are labelled",
+                value = "for self-train: the number of clips that each round labels; 0 = all videos are labelled",
                 min = 0,
                 max = 10_000)
         @Added

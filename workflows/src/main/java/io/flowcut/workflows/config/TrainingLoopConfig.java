@@ -19,10 +19,10 @@ import io.flowcut.workflows.upgrade.Strict;
  */
 @Section("training")
 public record TrainingLoopConfig(
-        @Setting(value = "optimizer steps of a round", min = 1, max = 10_000_000)
+        @Setting(value = "optimizer steps per round", min = 1, max = 10_000_000)
         int steps,
 
-        @Setting(value = "clips that pass through the network at a time", min = 1, max = 1024)
+        @Setting(value = "clips per batch", min = 1, max = 1024)
         int batch,
 
         @Setting(value = "batches whose gradients are summed for one optimizer step", min = 1, max = 1024)

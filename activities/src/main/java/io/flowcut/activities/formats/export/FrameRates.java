@@ -21,7 +21,7 @@ record FrameRates(Export export, DatasetImages images) {
     double ofLabelled(LabelledVideo video) {
         OptionalDouble known = knownRate(video);
         if (known.isEmpty()) {
-            noteOnce("25 frames per second is assumed for videos without timestamps");
+            noteOnce("a rate of 25 frames per second is assumed for videos without timestamps");
         }
         return rounded(labelledShare(video) * known.orElse(VideoIndex.USUAL_RATE));
     }
@@ -31,7 +31,7 @@ record FrameRates(Export export, DatasetImages images) {
 
         double rate = rounded(knownRate(video).orElse(VideoIndex.USUAL_RATE));
         if (rate < SLOWEST || rate > FASTEST) {
-            noteOnce("time-lapses and high-speed recordings are played at 25 frames per second");
+            noteOnce("time-lapses and high-speed recordings are played at a rate of 25 frames per second");
             rate = VideoIndex.USUAL_RATE;
         }
         return rounded(labelledShare(video) * rate);
