@@ -1,7 +1,7 @@
 package io.flowcut.activities.segment;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.ColumnMask;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
@@ -45,23 +45,24 @@ public final class Appearance {
     /** @param samples the most pixels that are looked at */
     public static FrameObject describe(FrameObject object, Rle mask, RgbImage image, VideoInfo video, double samples) {
         return new FrameObject(mask, object.score())
-                .with(object.identity(), object.category(), of(image, BoxedMask.of(mask), samples))
+                .with(object.identity(), object.category(), of(image, mask, samples))
                 .resized(video.width(), video.height());
     }
 
-    public static Embedding of(RgbImage image, BoxedMask mask) {
+    public static Embedding of(RgbImage image, Rle mask) {
         return of(image, mask, SAMPLES);
     }
 
-    private static Embedding of(RgbImage image, BoxedMask mask, double samples) {
+    private static Embedding of(RgbImage image, Rle mask, double samples) {
         Box box = mask.box();
-        int step = (int) Math.ceil(Math.sqrt(mask.inside().area() / samples));
+        ColumnMask inside = ColumnMask.of(mask);
+        int step = (int) Math.ceil(Math.sqrt(mask.area() / samples));
         RgbImage sample = image.sample(box, step);
         byte[] lab = ColourMeter.lab(sample, new Box(0, 0, sample.width(), sample.height()));
         double[][] stripes = new double[STRIPES][BINS];
         for (int y = 0, at = 0; y < box.height(); y += step) {
             for (int x = 0; x < box.width(); x += step, at += 3) {
-                if (mask.inside().pixels()[y * box.width() + x] != 0) {
+                if (inside.has(box.left() + x, box.top() + y)) {
                     count(
                             stripes[y * STRIPES / box.height()],
                             (lab[at] & 0xff) / 255.0 * (LIGHTNESS_BINS - 1),
@@ -74,7 +75,9 @@ public final class Appearance {
         for (int stripe = 0; stripe < STRIPES; stripe++) {
             double sum = Math.max(1, Arrays.stream(stripes[stripe]).sum());
             for (int bin = 0; bin < BINS; bin++) {
-                roots[stripe * BINS + bin] = Math.round(STEPS * Math.sqrt(stripes[stripe][bin] / sum));
+                if (stripes[stripe][bin] > 0) {
+                    roots[stripe * BINS + bin] = Math.round(STEPS * Math.sqrt(stripes[stripe][bin] / sum));
+                }
             }
         }
         return Embedding.of(roots);

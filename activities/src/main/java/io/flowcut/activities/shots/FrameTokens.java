@@ -83,12 +83,14 @@ public record FrameTokens(
     /** Writes every {@code step}th value. */
     private static void write(DataOutputStream out, float[] values, int first, int step, float[] scale)
             throws IOException {
+        byte[] differences = new byte[values.length / step];
         int last = 0;
-        for (int i = first; i < values.length; i += step) {
+        for (int i = first, token = 0; i < values.length; i += step, token++) {
             int kept = Math.max(0, Math.min(255, Math.round(values[i] * scale[0] + scale[1])));
-            out.writeByte(kept - last);
+            differences[token] = (byte) (kept - last);
             last = kept;
         }
+        out.write(differences);
     }
 
     /** @throws FlowCutException of type Storage when it is none */

@@ -49,10 +49,10 @@ record ExtentSmoothing(int[] keys, List<CameraStep> cameras) {
 
     private Rle between(TrackMask before, TrackMask own, TrackMask after) {
         Rle mask = own.mask();
-        BoxedMask boxed = BoxedMask.of(mask);
-        if (!RigidMask.isSmall(boxed, mask.width(), mask.height())) {
+        if (!RigidMask.isSmall(mask.box(), mask.width(), mask.height())) {
             return mask;
         }
+        BoxedMask boxed = BoxedMask.of(mask);
         Box box = boxed.box();
         Box expected = expected(before, own, after);
         Box steady = Box.between(

@@ -28,7 +28,7 @@ public final class FlowPath {
             FlowPair flow = motion.get(step).flow();
             BoxedMask there = mask.moved(at[0], at[1]);
             double[] shift = (forward ? flow.forward() : flow.backward())
-                    .map(field -> RigidMask.shift(there, field, (double) field.width() / width))
+                    .map(field -> RigidMask.shift(there.box(), there::has, field, (double) field.width() / width))
                     .orElse(new double[2]);
             path[forward ? step + 1 : step - 1] = new double[] {at[0] + shift[0], at[1] + shift[1]};
         }

@@ -66,7 +66,7 @@ final class MaskBlend {
 
     /** Whether the flow has followed the background of a small object, so that it does not lead from the first mask to the second. */
     boolean isLostBy(double[] shift) {
-        return RigidMask.isSmall(from.mask, width, height)
+        return RigidMask.isSmall(from.mask.box(), width, height)
                 && from.mask.moved(shift[0], shift[1]).box().iou(to.mask.box()) < ARRIVED;
     }
 
@@ -82,7 +82,8 @@ final class MaskBlend {
         Optional<Warp> forward = flow.forward().map(Warp::new);
         boolean warps = back.isPresent()
                 && forward.isPresent()
-                && !(RigidMask.isTiny(from.mask, width, height) && RigidMask.isTiny(to.mask, width, height));
+                && !(RigidMask.isTiny(from.mask.box(), width, height)
+                        && RigidMask.isTiny(to.mask.box(), width, height));
         Box reach = warps ? box.grown(MARGIN) : box;
         BinaryMask inside = BinaryMask.empty(reach.width(), reach.height());
         for (int y = reach.top(), i = 0; y < reach.bottom(); y++) {

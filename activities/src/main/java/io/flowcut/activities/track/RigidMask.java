@@ -3,7 +3,7 @@ package io.flowcut.activities.track;
 import io.flowcut.activities.flow.BilinearSampler;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.Median;
-import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.ColumnMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
@@ -19,7 +19,7 @@ import java.util.stream.DoubleStream;
  * @param course where its own velocity leads
  * @param scale cells of the flow for each pixel
  */
-record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double scale, Course course)
+record RigidMask(FrameObject object, ColumnMask mask, ColumnMask earlier, double scale, Course course)
         implements Footprint {
     /** Higher, it separates neighbours better, and loses objects whose light changes. */
     private static final double APPEARANCE_POWER = 3;
@@ -46,19 +46,19 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
      * @param velocity x and y, in pixels of the image for each step
      * @param counts whether objects are looked for there
      */
-    record Course(BoxedMask seen, int steps, double[] velocity, boolean counts) {
+    record Course(ColumnMask seen, int steps, double[] velocity, boolean counts) {
         Course next() {
             return new Course(seen, steps + 1, velocity, counts);
         }
 
-        BoxedMask expected() {
+        ColumnMask expected() {
             return seen.moved(steps * velocity[0], steps * velocity[1]);
         }
     }
 
     /** @param back flow to the frame before; without it, a detector's masks are also looked for where their velocity leads */
     static RigidMask of(FrameObject object, int columns, Optional<FlowField> back, TrackingRules rules) {
-        BoxedMask mask = BoxedMask.of(object.mask());
+        ColumnMask mask = ColumnMask.of(object.mask());
         double scale = (double) columns / object.mask().width();
         return new RigidMask(
                 object,
@@ -83,14 +83,19 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
                 course.velocity(), i -> (before.velocity()[i] + (to[i] - from[i]) / Math.max(1, before.steps())) / 2);
     }
 
-    private static BoxedMask moved(BoxedMask mask, Optional<FlowField> flow, double scale) {
-        double[] shift = flow.map(field -> shift(mask, field, scale)).orElse(new double[2]);
+    private static ColumnMask moved(ColumnMask mask, Optional<FlowField> flow, double scale) {
+        double[] shift =
+                flow.map(field -> shift(mask.box(), mask::has, field, scale)).orElse(new double[2]);
         return mask.moved(shift[0], shift[1]);
     }
 
+    /** Whether a mask has a pixel of the frame. */
+    interface Pixels {
+        boolean has(int x, int y);
+    }
+
     /** The median flow of a mask's pixels, in pixels: x and y. */
-    static double[] shift(BoxedMask mask, FlowField flow, double scale) {
-        Box box = mask.box();
+    static double[] shift(Box box, Pixels mask, FlowField flow, double scale) {
         int step = (int) Math.ceil(Math.sqrt(box.area() / SAMPLES));
         BilinearSampler sampler = new BilinearSampler(flow.width(), flow.height());
         DoubleStream.Builder across = DoubleStream.builder();
@@ -121,7 +126,7 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
         if (course.counts()) {
             double byVelocity = overlap(course.expected(), other.mask, areas);
             // The flow sees a large object, but follows whoever passes in front of it.
-            overlap = isSmall(mask, object.mask().width(), object.mask().height())
+            overlap = isSmall(mask.box(), object.mask().width(), object.mask().height())
                     ? Math.max(overlap, BY_VELOCITY * byVelocity)
                     : (overlap + byVelocity) / 2;
         }
@@ -135,13 +140,13 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
     }
 
     /** Whether the flow may miss an object, in a frame of this size. */
-    static boolean isSmall(BoxedMask mask, int width, int height) {
-        return Math.sqrt((double) mask.box().area()) < SMALL * Math.max(width, height);
+    static boolean isSmall(Box box, int width, int height) {
+        return Math.sqrt((double) box.area()) < SMALL * Math.max(width, height);
     }
 
     /** Whether an object is too small for the flow, in a frame of this size. */
-    static boolean isTiny(BoxedMask mask, int width, int height) {
-        return Math.max(mask.box().width(), mask.box().height()) < TINY * Math.max(width, height);
+    static boolean isTiny(Box box, int width, int height) {
+        return Math.max(box.width(), box.height()) < TINY * Math.max(width, height);
     }
 
     /**
@@ -149,10 +154,10 @@ record RigidMask(FrameObject object, BoxedMask mask, BoxedMask earlier, double s
      *
      * @param areas the sum of those of both masks
      */
-    private double overlap(BoxedMask one, BoxedMask other, long areas) {
+    private double overlap(ColumnMask one, ColumnMask other, long areas) {
         int width = object.mask().width();
         int height = object.mask().height();
-        if (isTiny(one, width, height) && isTiny(other, width, height)) {
+        if (isTiny(one.box(), width, height) && isTiny(other.box(), width, height)) {
             // These move by their own length between key frames, so only their distance counts.
             int margin = (int) Math.ceil(TINY / 2 * Math.max(width, height));
             return one.box().grown(margin, margin).iou(other.box().grown(margin, margin));

@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
@@ -57,7 +56,7 @@ public final class TrackSelection {
 
     private static boolean isSmall(Track track) {
         Rle middle = track.masks().get(track.masks().size() / 2).mask();
-        return RigidMask.isSmall(BoxedMask.of(middle), middle.width(), middle.height());
+        return RigidMask.isSmall(middle.box(), middle.width(), middle.height());
     }
 
     /** @param objectness gives the mean objectness under each of some tracks */

@@ -9,7 +9,6 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.objects.BinaryMask;
-import io.flowcut.activities.objects.BoxedMask;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
@@ -185,7 +184,7 @@ class DetectionTest {
                 new Box(100, 30, 20, 30),
                 0));
         Function<Integer, Embedding> at =
-                left -> Appearance.of(image, BoxedMask.of(Rle.full(20, 60).placed(left, 0, WIDTH, HEIGHT)));
+                left -> Appearance.of(image, Rle.full(20, 60).placed(left, 0, WIDTH, HEIGHT));
 
         assertThat(at.apply(0).similarity(at.apply(20))).isGreaterThan(0.99);
         assertThat(at.apply(0).similarity(at.apply(100))).isLessThan(0.4);
