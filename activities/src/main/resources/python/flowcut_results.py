@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import math
+import os
 from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor, wait
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
@@ -23,6 +25,9 @@ MARGIN = 2
 
 # Good models misplace a mask now and then. A batch is faulty if most of its masks are misplaced, and at least so many.
 MISPLACED_MASKS = 4
+
+# The model waits while its masks are copied, and one core cannot read memory as fast as several.
+COPIERS = ThreadPoolExecutor(min(4, os.cpu_count() or 1))
 
 
 class ContractError(Exception):
@@ -61,7 +66,7 @@ class Batch:
         for index, result in enumerate(self.results):
             for found in result["objects"]:
                 bits = found.pop("bits")
-                found["runs"] = [] if bits is None else self.encode_mask(index, bits, found["box"], found["score"])
+                found["runs"] = self.encode_mask(index, bits.result(), found["box"], found["score"]) if bits else []
         self.check_placement()
         return {"results": self.results, "warnings": sorted(self.warnings)}
 
@@ -83,13 +88,15 @@ class Batch:
                 continue
             try:
                 class_id = self.check_class(ids[index], names[index])
-                bits = self.take_shape(box, None if masks is None else masks[index], score)
+                mask = self.check_shape(box, None if masks is None else masks[index], score)
             except ContractError as error:
                 if score >= WEAK:
                     raise
                 self.warnings.add(f"weak detections with a faulty {str(error).split()[0]} are left out")
                 continue
+            bits = None if mask is None else COPIERS.submit(pack_rows, mask)
             objects.append({"box": box, "score": score, "classId": class_id, "bits": bits})
+        wait([found["bits"] for found in objects if found["bits"]])
         return {"masks": masks is not None, "objects": objects}
 
     def check_class(self, class_id: float, name: str) -> int:
@@ -108,10 +115,8 @@ class Batch:
             )
         return int(class_id)
 
-    def take_shape(self, box: list[float], given_mask: object, score: float) -> NDArray[Any] | None:
-        """The mask with a bit for each pixel, or None for a box."""
-        import numpy as np
-
+    def check_shape(self, box: list[float], given_mask: object, score: float) -> NDArray[Any] | None:
+        """The binary mask, or None for a box."""
         if not all(map(math.isfinite, box)):
             raise ContractError(f"xyxy has a value that is not finite: {box}; does half precision overflow?")
         left, top, right, bottom = box
@@ -123,7 +128,7 @@ class Batch:
             if score >= CONFIDENT and (left >= self.size[1] or top >= self.size[0]):
                 self.warnings.add("xyxy has boxes outside the image; are they in pixels of the network's input?")
             return None
-        return np.packbits(self.binary(given_mask), axis=1)
+        return self.binary(given_mask)
 
     def encode_mask(self, image: int, bits: NDArray[Any], box: list[float], score: float) -> list[int]:
         mask = CroppedMask(bits, self.size)
@@ -201,6 +206,14 @@ class CroppedMask:
         y, x = np.divmod(np.flatnonzero(edges), crop.shape[1])
         changes = np.sort((x + self.left) * height + y + self.top)
         return np.diff(changes, prepend=0, append=height * width).tolist()
+
+
+def pack_rows(mask: NDArray[Any]) -> NDArray[Any]:
+    """A bit for each pixel. NumPy lets other threads run while it packs one long row, but not many short ones."""
+    import numpy as np
+
+    height, width = mask.shape
+    return np.packbits(mask, axis=1) if width % 8 else np.packbits(mask).reshape(height, -1)
 
 
 def check_confidence(score: float) -> None:

@@ -8,11 +8,11 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.lang3.function.FailableConsumer;
 
 /**
  * The records of a long chunk that are stored before it is finished, so that a lost worker costs less than a minute. A checkpoint is keyed by its first
@@ -29,7 +29,6 @@ final class ChunkCheckpoints {
     private final List<byte[]> unsaved = new ArrayList<>();
     private long savedNanos = System.nanoTime();
     private int saved;
-    private int found;
 
     ChunkCheckpoints(RecordStore store, StepKey key, FrameRange frames, StepProgress progress) {
         this.store = store;
@@ -38,28 +37,22 @@ final class ChunkCheckpoints {
         this.progress = progress;
     }
 
-    /** Copies the records that earlier attempts have stored, and returns the frames that are left. The last frame is never in a checkpoint. */
-    FrameRange copyTo(OutputStream out) throws IOException {
+    /** Hands over the records that earlier attempts have stored, and returns the frames that are left. The last frame is never in a checkpoint. */
+    FrameRange replay(FailableConsumer<byte[], IOException> out) throws IOException {
         for (Optional<InputStream> next = store.open(nextKey()); next.isPresent(); next = store.open(nextKey())) {
             String stored = nextKey();
             try (Records records = new Records("checkpoint " + stored, next.get(), () -> store.remove(stored))) {
                 for (int left = Ints.fromByteArray(records.next()); left > 0; left--) {
-                    Records.append(out, records.next());
+                    out.accept(records.next());
                     saved++;
                 }
             }
         }
-        found = saved;
         return new FrameRange(frames.first() + saved, frames.end());
     }
 
     private String nextKey() {
         return new Sha256().text(key.hex()).text("checkpoint at " + saved).hex();
-    }
-
-    /** The number of frames that earlier attempts had stored. */
-    int found() {
-        return found;
     }
 
     /** Takes the record of the next frame. */

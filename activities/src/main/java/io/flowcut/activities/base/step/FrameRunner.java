@@ -6,6 +6,8 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,56 +49,68 @@ public record FrameRunner(FrameWorkers workers) {
             Supplier<? extends FrameStep<I>> steps,
             RecordStore store,
             StepProgress progress) {
-        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-            if (store.has(key.hex())) {
-                return new StepStats(key.step(), 0, frames.size(), time.seconds());
-            }
+        return unlessStored(key, frames, store, (out, time) -> {
             try (FrameStep<I> step = steps.get();
                     Chunk<I> chunk = new Chunk<>(step, frames, progress.attempt())) {
-                IntConsumer told = written -> progress.done(new StepStats(key.step(), written, 0, time.seconds()));
-                store.write(key.hex(), out -> chunk.handTo(record -> Records.append(out, record), told));
-            } catch (OutOfMemoryError e) {
-                throw outOfMemory(key, frames, e);
+                chunk.handTo(
+                        record -> Records.append(out, record),
+                        written -> progress.done(new StepStats(key.step(), written, 0, time.seconds())));
             }
-            return new StepStats(key.step(), frames.size(), 0, time.seconds());
-        }
+            return 0;
+        });
     }
 
     /**
      * Like {@link #run}, for a chunk that may take minutes. It stores {@link ChunkCheckpoints} on the way, and begins after those of earlier attempts. A process
      * that is about to end finishes only the frames that it has read.
+     *
+     * @param reader gets every record in order, as soon as it is computed or read from the store
      */
     public <I> StepStats runResuming(
             StepKey key,
             FrameRange frames,
             Supplier<? extends FrameStep<I>> steps,
             RecordStore store,
-            StepProgress progress) {
-        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
-            if (store.has(key.hex())) {
-                return new StepStats(key.step(), 0, frames.size(), time.seconds());
-            }
+            StepProgress progress,
+            FailableConsumer<byte[], IOException> reader)
+            throws IOException {
+        StepStats stats = unlessStored(key, frames, store, (out, time) -> {
             ChunkCheckpoints checkpoints = new ChunkCheckpoints(store, key, frames, progress);
-            store.write(key.hex(), out -> {
-                FrameRange left = checkpoints.copyTo(out);
-                try (FrameStep<I> step = steps.get();
-                        Chunk<I> chunk = new Chunk<>(step, left, progress.attempt())) {
-                    chunk.stopsEarly = true;
-                    chunk.handTo(
-                            record -> {
-                                Records.append(out, record);
-                                checkpoints.add(record);
-                            },
-                            written -> checkpoints.report(time.seconds()));
-                } catch (FlowCutException e) {
-                    if (e.type().retryable() && e.type() != ErrorType.STORAGE) {
-                        checkpoints.saveBeforeRetry(time.seconds());
-                    }
-                    throw e;
+            FailableConsumer<byte[], IOException> output = reader.andThen(record -> Records.append(out, record));
+            FrameRange left = checkpoints.replay(output);
+            try (FrameStep<I> step = steps.get();
+                    Chunk<I> chunk = new Chunk<>(step, left, progress.attempt())) {
+                chunk.stopsEarly = true;
+                chunk.handTo(output.andThen(checkpoints::add), written -> checkpoints.report(time.seconds()));
+            } catch (FlowCutException e) {
+                if (e.type().retryable() && e.type() != ErrorType.STORAGE) {
+                    checkpoints.saveBeforeRetry(time.seconds());
                 }
-                checkpoints.requireComplete();
-            });
-            return new StepStats(key.step(), frames.size() - checkpoints.found(), checkpoints.found(), time.seconds());
+                throw e;
+            }
+            checkpoints.requireComplete();
+            return left.first() - frames.first();
+        });
+        // A checkpoint never has the last frame, so the output was there.
+        if (stats.computed() == 0) {
+            Records.forEach(store, key, frames.size(), reader);
+        }
+        return stats;
+    }
+
+    /** Writes the records of a chunk. */
+    private interface Writer {
+        /** Returns how many of them earlier attempts had computed. */
+        int write(OutputStream out, SharedTime.Share time) throws IOException;
+    }
+
+    private static StepStats unlessStored(StepKey key, FrameRange frames, RecordStore store, Writer writer) {
+        try (SharedTime.Share time = SharedTime.PROCESS.begin()) {
+            AtomicInteger reused = new AtomicInteger(frames.size());
+            if (!store.has(key.hex())) {
+                store.write(key.hex(), out -> reused.set(writer.write(out, time)));
+            }
+            return new StepStats(key.step(), frames.size() - reused.get(), reused.get(), time.seconds());
         } catch (OutOfMemoryError e) {
             throw outOfMemory(key, frames, e);
         }

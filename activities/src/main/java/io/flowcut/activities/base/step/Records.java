@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import org.apache.commons.lang3.function.FailableConsumer;
 
 /**
  * What a step made of a chunk: a record for each frame, read in order. In the file, each record follows its length and its
@@ -38,6 +39,16 @@ public final class Records implements AutoCloseable {
         String name = key.step() + " " + key.hex();
         InputStream in = opened.orElseThrow(() -> FlowCutException.lost(name, "gone", null));
         return new Records(name, in, () -> store.remove(key.hex()));
+    }
+
+    /** Reads so many records of what is stored under a key. */
+    public static <E extends Exception> void forEach(
+            RecordStore store, StepKey key, int count, FailableConsumer<byte[], E> reader) throws E {
+        try (Records records = open(store, key)) {
+            for (int i = 0; i < count; i++) {
+                reader.accept(records.next());
+            }
+        }
     }
 
     /** Writes the next record to a file. */

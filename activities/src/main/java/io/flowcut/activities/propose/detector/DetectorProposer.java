@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.detector;
 
+import io.flowcut.activities.base.step.FrameRunner;
 import io.flowcut.activities.base.step.Records;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
@@ -36,11 +37,15 @@ import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoPlan.Scope;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.commons.lang3.function.FailableConsumer;
 
 /** Proposes what a detector finds. All its detections are stored, and the wanted ones are chosen from them. */
 public record DetectorProposer(PipelineConfig config, DetectorModel model, Segmenter segmenter) implements Proposer {
@@ -172,35 +177,31 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
                     ? detecting.finishing((found, image) -> described(found, image, keys.video()))
                     : detecting;
         };
-        StepStats stats;
-        if (keys.hasColoursOfDetector()) {
-            Supplier<DetectionsWithColours> withColours = () -> {
-                RecycledFrames source = new RecycledFrames(open.get());
-                return new DetectionsWithColours(step.apply(source), source);
-            };
-            stats = host.runner().runResuming(detections, frames, withColours, store, progress);
-        } else {
-            stats = host.runner().run(detections, frames, () -> step.apply(open.get()), store, progress);
-        }
-        List<byte[]> colours = new ArrayList<>();
-        try (Records found = Records.open(store, detections)) {
-            store.write(key(keys, frames).hex(), out -> {
-                for (int frame = 0; frame < frames.size(); frame++) {
-                    byte[] record = found.next();
-                    if (keys.hasColoursOfDetector()) {
-                        colours.add(DetectionsWithColours.colours(record));
-                        record = DetectionsWithColours.detections(record);
-                    }
-                    Records.append(out, filter.process(record));
-                }
-                // The chosen detections say that the chunk is done, so they are committed last.
-                if (!colours.isEmpty()) {
-                    Records.write(store, keys.tokens(frames).hex(), colours);
-                }
-            });
-        }
-        return stats.with(
-                opened.stream().flatMap(detector -> detector.ranAs().stream()).toList());
+        Supplier<DetectionsWithColours> withColours = () -> {
+            RecycledFrames source = new RecycledFrames(open.get());
+            return new DetectionsWithColours(step.apply(source), source);
+        };
+        FrameRunner runner = host.runner();
+        AtomicReference<StepStats> stats = new AtomicReference<>();
+        // The chosen detections say that the chunk is done, so they are committed last.
+        store.write(key(keys, frames).hex(), out -> {
+            FailableConsumer<byte[], IOException> choose = record -> Records.append(out, filter.process(record));
+            if (keys.hasColoursOfDetector()) {
+                List<byte[]> colours = new ArrayList<>();
+                stats.set(runner.runResuming(detections, frames, withColours, store, progress, record -> {
+                    colours.add(DetectionsWithColours.colours(record));
+                    choose.accept(DetectionsWithColours.detections(record));
+                }));
+                Records.write(store, keys.tokens(frames).hex(), colours);
+            } else {
+                stats.set(runner.run(detections, frames, () -> step.apply(open.get()), store, progress));
+                Records.forEach(store, detections, frames.size(), choose);
+            }
+        });
+        return Objects.requireNonNull(stats.get())
+                .with(opened.stream()
+                        .flatMap(detector -> detector.ranAs().stream())
+                        .toList());
     }
 
     /** Gives masks their embeddings at once, which saves decoding the frame again. */

@@ -344,7 +344,7 @@ class FrameRunnerTest {
     }
 
     @Test
-    void aLongChunkContinuesAfterTheFramesThatStoppedWorkersHadRead() {
+    void aLongChunkContinuesAfterTheFramesThatStoppedWorkersHadRead() throws IOException {
         FrameRunner runner = new FrameRunner(oneThread);
         FileArtifactStore store = new FileArtifactStore(root);
         FakeProgress stopping = new FakeProgress(1, frames -> {
@@ -354,7 +354,7 @@ class FrameRunnerTest {
         step.batch = 2;
         for (int worker = 0; worker < 2; worker++) {
             step.closed.set(false);
-            assertThatThrownBy(() -> runner.runResuming(KEY, FRAMES, () -> step, store, stopping))
+            assertThatThrownBy(() -> runner.runResuming(KEY, FRAMES, () -> step, store, stopping, record -> {}))
                     .isInstanceOfSatisfying(
                             StepStoppedException.class,
                             e -> assertThat(e.reason()).isEqualTo(StepStoppedException.Reason.DRAINING));
@@ -362,16 +362,25 @@ class FrameRunnerTest {
         }
         step.closed.set(false);
 
-        StepStats result = runner.runResuming(KEY, FRAMES, () -> step, store, new FakeProgress(1));
+        List<byte[]> resumed = new ArrayList<>();
+        List<byte[]> stored = new ArrayList<>();
+
+        StepStats result = runner.runResuming(KEY, FRAMES, () -> step, store, new FakeProgress(1), resumed::add);
+        runner.runResuming(KEY, FRAMES, () -> step, store, new FakeProgress(1), stored::add);
 
         assertOutput(result);
         assertThat(result.reused()).isEqualTo(8);
+        assertThat(resumed)
+                .containsExactlyElementsOf(stored)
+                .containsExactlyElementsOf(IntStream.range(FRAMES.first(), FRAMES.end())
+                        .mapToObj(FrameRunnerTest::record)
+                        .toList());
         assertThat(step.computed).hasSize(FRAMES.size()).doesNotHaveDuplicates();
         assertTidy(step, oneThread);
     }
 
     @Test
-    void aLongChunkKeepsWhatItHadFinishedBeforeItsModelCrashed() {
+    void aLongChunkKeepsWhatItHadFinishedBeforeItsModelCrashed() throws IOException {
         FrameRunner runner = new FrameRunner(oneThread);
         FileArtifactStore store = new FileArtifactStore(root);
         Step crashing = new Step();
@@ -380,10 +389,11 @@ class FrameRunnerTest {
                 throw new FlowCutException(ErrorType.MODEL_CRASHED, "SIGSEGV");
             }
         };
-        assertThatThrownBy(() -> runner.runResuming(KEY, FRAMES, () -> crashing, store, new FakeProgress(1)))
+        assertThatThrownBy(
+                        () -> runner.runResuming(KEY, FRAMES, () -> crashing, store, new FakeProgress(1), record -> {}))
                 .hasMessage("SIGSEGV");
 
-        StepStats result = runner.runResuming(KEY, FRAMES, Step::new, store, new FakeProgress(2));
+        StepStats result = runner.runResuming(KEY, FRAMES, Step::new, store, new FakeProgress(2), record -> {});
 
         assertOutput(result);
         assertThat(result.reused()).isEqualTo(5);
