@@ -169,7 +169,7 @@ public record HtmlReport(
                 try (FrameSource opened =
                         new FramesOrGrey(info, SIDE, () -> opener.apply(info), () -> missing.add(video.videoId()))) {
                     int onSheet = number % ((shown + SHEET - 1) / SHEET) == 0 ? Math.max(1, SHEET / shown) : 0;
-                    SheetFrames frames = new SheetFrames(opened, sheet, tracks, info.labelled(), onSheet);
+                    SheetFrames frames = new SheetFrames(opened, sheet, tracks, images, onSheet);
                     new VideoSection(video, listed, checked.apply(info), View.of(info, store), SIDE)
                             .write(out, frames, images, earlier.of(tracks.videoId()), overview);
                     frames.finish();

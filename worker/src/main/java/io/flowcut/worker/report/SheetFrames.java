@@ -9,10 +9,10 @@ import io.flowcut.activities.output.MaskOverlay;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.Box;
-import io.flowcut.workflows.video.LabelledFrames;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -28,16 +28,17 @@ final class SheetFrames implements FrameSource {
 
     /**
      * @param frames stay open when this is closed
-     * @param most so many frames are added, spread evenly over the video
+     * @param images the frames that the page shows, ascending. Any other frame might have to be decoded from the last key frame on
+     * @param most so many of these are added, spread evenly
      */
-    SheetFrames(FrameSource frames, ContactSheet sheet, VideoTracks tracks, LabelledFrames labelled, int most) {
+    SheetFrames(FrameSource frames, ContactSheet sheet, VideoTracks tracks, List<Integer> images, int most) {
         this.frames = frames;
         this.sheet = sheet;
         videoId = tracks.videoId();
         masks = new MasksByFrame<>(tracks.tracks(), Track::masks);
-        int count = Math.min(labelled.count(), most);
+        int count = Math.min(images.size(), most);
         for (int i = 0; i < count; i++) {
-            waiting.add(labelled.frame((int) ((2L * i + 1) * labelled.count() / (2 * count))));
+            waiting.add(images.get((2 * i + 1) * images.size() / (2 * count)));
         }
     }
 
