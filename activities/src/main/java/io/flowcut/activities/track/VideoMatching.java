@@ -181,7 +181,7 @@ public record VideoMatching(ArtifactStore store) {
         return () -> Streams.stream(Iterables.partition(Iterables.transform(sources.kept(), StepKey::hex), LOOKED_UP))
                 .flatMap(keys -> {
                     keys.forEach(key -> listed.finished(0));
-                    return keys.stream().map(store.links(keys)::get).filter(Objects::nonNull);
+                    return keys.stream().map(store.recallLinks(keys)::get).filter(Objects::nonNull);
                 })
                 .iterator();
     }

@@ -93,7 +93,12 @@ public final class MemoryStore extends ArtifactStore {
 
                 @Override
                 public void commit() {
-                    contents.put(file, content.toByteArray());
+                    commit(file);
+                }
+
+                @Override
+                public void commit(Location place) {
+                    contents.put(place, content.toByteArray());
                 }
 
                 @Override

@@ -15,6 +15,16 @@ public final class AccessCheck {
 
     private AccessCheck() {}
 
+    /** Checks both places of a job. In S3, one probe stands for an output and the store inside it. */
+    public static void ofJob(Storage storage, Location output) {
+        ArtifactStore store = storage.artifacts();
+        if (store.isDistant() && store.location().parent().equals(output.resolve(OutputNames.OWN))) {
+            ofOutput(storage.files(), output);
+        } else {
+            store.together(() -> ofStore(store), () -> ofOutput(storage.files(), output));
+        }
+    }
+
     /** @throws FlowCutException of type BadInput that names the missing permission */
     public static void ofStore(ArtifactStore store) {
         check(store.files(), store.location(), store.folder("tmp"));

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe. Every method throws {@link FlowCutException} of type Storage when the store cannot be written.
  */
 public final class ArtifactSink implements AutoCloseable {
-    /** Longer objects are written under another name, and moved when their digest is known. */
+    /** Longer objects are collected in a draft, which gets its name when their digest is known. */
     private static final int IN_MEMORY = 2 << 20;
 
     private final FileSystem files;
@@ -81,8 +81,7 @@ public final class ArtifactSink implements AutoCloseable {
                 recent.put(ref, beginning.toByteArray());
             }
         } else {
-            draft.commit();
-            files.move(draftPlace, place);
+            draft.commit(place);
         }
         return ref;
     }

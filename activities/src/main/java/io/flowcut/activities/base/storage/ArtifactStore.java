@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -288,15 +289,22 @@ public class ArtifactStore implements RecordStore {
 
     /** {@link #find} for many keys at once. It lacks those that are not found. */
     public Map<String, ArtifactRef> findAll(List<String> keys) {
-        Map<String, ArtifactRef> found = new ConcurrentHashMap<>();
-        forEach(new LinkedHashSet<>(keys), key -> find(key).ifPresent(ref -> found.put(key, ref)));
-        return found;
+        return lookUp(keys, this::find);
     }
 
     /** The same with half the requests: it does not ask whether the objects are still there. */
     public Map<String, ArtifactRef> links(List<String> keys) {
+        return lookUp(keys, key -> readLink(keyFile(key)));
+    }
+
+    /** {@link #links} without a request for the keys that this process has just linked. It has the limits of {@link #recall}. */
+    public Map<String, ArtifactRef> recallLinks(List<String> keys) {
+        return lookUp(keys, key -> recent.linked(key).or(() -> readLink(keyFile(key))));
+    }
+
+    private Map<String, ArtifactRef> lookUp(List<String> keys, Function<String, Optional<ArtifactRef>> one) {
         Map<String, ArtifactRef> found = new ConcurrentHashMap<>();
-        forEach(new LinkedHashSet<>(keys), key -> readLink(keyFile(key)).ifPresent(ref -> found.put(key, ref)));
+        forEach(new LinkedHashSet<>(keys), key -> one.apply(key).ifPresent(ref -> found.put(key, ref)));
         return found;
     }
 
@@ -367,7 +375,7 @@ public class ArtifactStore implements RecordStore {
 
     @Override
     public Optional<InputStream> open(String key) {
-        return find(key).map(this::open);
+        return recall(key).map(this::open);
     }
 
     @Override

@@ -210,13 +210,24 @@ public final class DiskFiles implements FileSystem {
 
         @Override
         public void commit() {
-            at(Location.of(target), () -> {
+            commitAs(target);
+        }
+
+        @Override
+        public void commit(Location place) {
+            Path other = path(place).toAbsolutePath();
+            at(place, () -> SharedFolders.create(Objects.requireNonNull(other.getParent())));
+            commitAs(other);
+        }
+
+        private void commitAs(Path file) {
+            at(Location.of(file), () -> {
                 stream.flush();
                 if (durable) {
                     channel.force(true);
                 }
                 channel.close();
-                rename(draft, target);
+                rename(draft, file);
             });
         }
 

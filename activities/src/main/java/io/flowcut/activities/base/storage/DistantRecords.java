@@ -45,7 +45,7 @@ final class DistantRecords implements Supplier<Optional<InputStream>> {
     private void lookAhead() {
         int end = Math.min(keys.size(), opened + Math.max(1, Math.min(MOST_KEYS, opened / 2)));
         List<String> next = List.copyOf(keys.subList(opened, end));
-        Map<String, ArtifactRef> links = store.links(next);
+        Map<String, ArtifactRef> links = store.recallLinks(next);
         next.forEach(key -> ahead.add(Optional.ofNullable(links.get(key))));
     }
 

@@ -99,6 +99,9 @@ public interface FileSystem {
         /** Puts the file in its place. */
         void commit();
 
+        /** Puts the file in another place of the same disk or bucket, for a name that depends on its content. */
+        void commit(Location place);
+
         @Override
         void close();
     }

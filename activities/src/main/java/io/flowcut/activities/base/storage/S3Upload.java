@@ -31,7 +31,7 @@ import software.amazon.awssdk.utils.Md5Utils;
  */
 final class S3Upload implements FileSystem.Draft {
     private final S3Connection connection;
-    private final Location file;
+    private Location file;
     /** Where the content is collected: what a full disk's message names. */
     private final Location folder;
 
@@ -62,6 +62,12 @@ final class S3Upload implements FileSystem.Draft {
     @Override
     public OutputStream stream() {
         return out;
+    }
+
+    @Override
+    public void commit(Location place) {
+        file = place;
+        commit();
     }
 
     @Override

@@ -104,10 +104,7 @@ public final class Admission implements AutoCloseable {
     public void checkAccess() {
         storage.check(folder);
         OutputFormat.requireSupported(storage.files(), folder);
-        storage.artifacts()
-                .together(
-                        () -> AccessCheck.ofStore(storage.artifacts()),
-                        () -> AccessCheck.ofOutput(storage.files(), folder));
+        AccessCheck.ofJob(storage, folder);
     }
 
     /** What will hold for all steps of a job that this process opens on a Temporal service. */
