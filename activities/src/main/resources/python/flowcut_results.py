@@ -61,6 +61,7 @@ class Batch:
             except ContractError as error:
                 error.image = index
                 raise
+        wait([found["bits"] for result in self.results for found in result["objects"] if found["bits"]])
 
     def encode(self) -> dict[str, Any]:
         for index, result in enumerate(self.results):
@@ -96,7 +97,6 @@ class Batch:
                 continue
             bits = None if mask is None else COPIERS.submit(pack_rows, mask)
             objects.append({"box": box, "score": score, "classId": class_id, "bits": bits})
-        wait([found["bits"] for found in objects if found["bits"]])
         return {"masks": masks is not None, "objects": objects}
 
     def check_class(self, class_id: float, name: str) -> int:
