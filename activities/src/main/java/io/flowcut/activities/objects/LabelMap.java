@@ -1,11 +1,13 @@
 package io.flowcut.activities.objects;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -75,35 +77,64 @@ public record LabelMap(int width, int height, byte[] labels, byte @Nullable [] h
 
     /** The mask of each object that is there, by its label. One pass finds all, which may be thousands. */
     public SortedMap<Integer, Rle> objects() {
-        Map<Integer, IntStream.Builder> edges = new HashMap<>();
-        int current = 0;
-        for (int x = 0; x < width; x++) {
-            for (int y = 0; y < height; y++) {
-                int label = label(y * width + x);
-                if (label != current) {
-                    edges.computeIfAbsent(current, none -> IntStream.builder()).add(x * height + y);
-                    edges.computeIfAbsent(label, none -> IntStream.builder()).add(x * height + y);
-                    current = label;
-                }
-            }
+        return masks(label -> label != 0 && label != voidLabel());
+    }
+
+    public Rle mask(int label) {
+        return masks(one -> one == label).getOrDefault(label, Rle.empty(width, height));
+    }
+
+    private SortedMap<Integer, Rle> masks(IntPredicate wanted) {
+        BitSet starts = new BitSet(labels.length);
+        markRuns(labels, starts);
+        if (high != null) {
+            markRuns(high, starts);
         }
-        edges.keySet().removeAll(List.of(0, voidLabel()));
-        SortedMap<Integer, Rle> objects = new TreeMap<>();
+        Map<Integer, IntStream.Builder> edges = new HashMap<>();
+        IntStream.Builder open = null;
+        for (int at = 0; at >= 0; at = starts.nextSetBit(at + 1)) {
+            if (open != null) {
+                open.add(at);
+            }
+            int label = label(at % height * width + at / height);
+            open = wanted.test(label)
+                    ? edges.computeIfAbsent(label, none -> IntStream.builder()).add(at)
+                    : null;
+        }
+        SortedMap<Integer, Rle> masks = new TreeMap<>();
         edges.forEach((label, own) -> {
             int[] ends = own.add(labels.length).build().toArray();
             int[] counts = new int[ends.length];
             Arrays.setAll(counts, i -> ends[i] - (i == 0 ? 0 : ends[i - 1]));
-            objects.put(label, Rle.ofCounts(width, height, counts));
+            masks.put(label, Rle.ofCounts(width, height, counts));
         });
-        return objects;
+        return masks;
     }
 
-    public Rle mask(int label) {
-        byte[] pixels = new byte[labels.length];
-        for (int i = 0; i < pixels.length; i++) {
-            pixels[i] = (byte) (label(i) == label ? 1 : 0);
+    /**
+     * Marks the pixels that differ from the one before them, counted down the columns as in {@link Rle}. Comparing whole rows is many times as fast
+     * as walking down the columns.
+     */
+    private void markRuns(byte[] values, BitSet starts) {
+        for (int x = 1; x < width; x++) {
+            if (values[x] != values[values.length - width + x - 1]) {
+                starts.set(x * height);
+            }
         }
-        return Rle.encode(new BinaryMask(width, height, pixels));
+        forEachDifference(values, width, values.length, -width, i -> starts.set(i % width * height + i / width));
+    }
+
+    /** Visits the indices of a range whose label differs from the label at an offset. Equal labels are skipped by vector instructions. */
+    public static void forEachDifference(byte[] labels, int from, int to, int offset, IntConsumer visitor) {
+        int i = from;
+        while (i < to) {
+            if (labels[i] != labels[i + offset]) {
+                visitor.accept(i++);
+            } else {
+                int equal = Arrays.mismatch(labels, i, to, labels, i + offset, to + offset);
+                i = equal < 0 ? to : i + equal;
+            }
+        }
     }
 
     /** The number of pixels of each label. */

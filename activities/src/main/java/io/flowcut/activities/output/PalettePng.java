@@ -172,10 +172,7 @@ public final class PalettePng {
         check(png, source);
         try {
             BufferedImage image = ImageIO.read(new MemoryCacheImageInputStream(new ByteArrayInputStream(png)));
-            Raster raster = image.getRaster();
-            int[] values = raster.getSamples(0, 0, raster.getWidth(), raster.getHeight(), 0, (int[]) null);
-            LabelMap labels =
-                    LabelMap.of(raster.getWidth(), raster.getHeight(), png[COLOUR - 1] > Byte.SIZE, i -> values[i]);
+            LabelMap labels = labels(image.getRaster(), png[COLOUR - 1] > Byte.SIZE);
             if (image.getColorModel() instanceof IndexColorModel colours && png[COLOUR] == PALETTE) {
                 return new Samples(labels, levels(labels, colours));
             }
@@ -184,6 +181,16 @@ public final class PalettePng {
             // The reader of the JDK answers some damaged images with unchecked exceptions.
             throw new FlowCutException(ErrorType.BAD_INPUT, source + ": not a readable PNG: " + e.getMessage(), e);
         }
+    }
+
+    private static LabelMap labels(Raster raster, boolean deep) {
+        int width = raster.getWidth();
+        int height = raster.getHeight();
+        if (!deep && raster.getNumBands() == 1) {
+            return new LabelMap(width, height, (byte[]) raster.getDataElements(0, 0, width, height, null));
+        }
+        int[] values = raster.getSamples(0, 0, width, height, 0, (int[]) null);
+        return LabelMap.of(width, height, deep, i -> values[i]);
     }
 
     /** The levels of a palette of greys; empty for one with colours, as labels have. */
