@@ -27,25 +27,36 @@ public final class Outline {
 
     private static final int[] STEP_Y = {0, 1, 0, -1};
 
+    private static final byte INSIDE = 1;
+
+    /** A pixel inside whose upper side is a part of a ring already. */
+    private static final byte TRACED = 2;
+
     /** Only the mask's box is decoded. The pixels, their width and their height are those of the box. */
     private final Box box;
 
     private final int width;
     private final int height;
+
+    /** Column by column, as the runs of a mask are. */
     private final byte[] pixels;
-    private final boolean[] seen;
+
+    /** The first pixel of each run, as {@code y * width + x}, in ascending order. */
+    private final int[] tops;
 
     private Outline(Rle mask) {
         box = mask.box();
         width = box.width();
         height = box.height();
         pixels = new byte[width * height];
-        mask.forEachColumnRun((x, top, length) -> {
-            for (int y = top - box.top(); y < top - box.top() + length; y++) {
-                pixels[y * width + x - box.left()] = 1;
-            }
+        IntStream.Builder found = IntStream.builder();
+        mask.forEachColumnRun((column, top, length) -> {
+            int x = column - box.left();
+            int y = top - box.top();
+            Arrays.fill(pixels, x * height + y, x * height + y + length, INSIDE);
+            found.add(y * width + x);
         });
-        seen = new boolean[pixels.length];
+        tops = found.build().sorted().toArray();
     }
 
     /** The polygon of a mask that is not empty: x and y of each corner in turn, multiples of 0.5. The last is joined to the first. */
@@ -62,12 +73,11 @@ public final class Outline {
     /** Every part and every hole; each has a pixel below its upper side, where it is found. */
     private List<double[]> rings() {
         List<double[]> rings = new ArrayList<>();
-        for (int y = 0; y < height; y++) {
-            for (int x = 0; x < width; x++) {
-                int at = y * width + x;
-                if (pixels[at] != 0 && (y == 0 || pixels[at - width] == 0) && !seen[at]) {
-                    rings.add(follow(x, y));
-                }
+        for (int top : tops) {
+            int x = top % width;
+            int y = top / width;
+            if (pixels[x * height + y] != TRACED) {
+                rings.add(follow(x, y));
             }
         }
         return rings;
@@ -80,7 +90,7 @@ public final class Outline {
         int direction = 0;
         do {
             if (direction == 0) {
-                seen[y * width + x] = true;
+                pixels[x * height + y] = TRACED;
             }
             ring.add(box.left() + x + STEP_X[direction] / 2.0).add(box.top() + y + STEP_Y[direction] / 2.0);
             x += STEP_X[direction];
@@ -105,7 +115,7 @@ public final class Outline {
     }
 
     private boolean isInside(int x, int y) {
-        return x >= 0 && y >= 0 && x < width && y < height && pixels[y * width + x] != 0;
+        return x >= 0 && y >= 0 && x < width && y < height && pixels[x * height + y] != 0;
     }
 
     /** Keeps the first corner, the one farthest from it, and between the two what lies off the line. */

@@ -12,14 +12,13 @@ import io.flowcut.workflows.config.ClassNames;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -148,8 +147,14 @@ public record CvatExport(LabelledDataset dataset, int every, PolygonLoss loss) {
 
     /** A polygon as CVAT writes it. */
     public static String points(double[] polygon) {
-        return IntStream.range(0, polygon.length / 2)
-                .mapToObj(i -> String.format(Locale.ROOT, "%.2f,%.2f", polygon[2 * i], polygon[2 * i + 1]))
-                .collect(Collectors.joining(";"));
+        StringBuilder points = new StringBuilder();
+        for (int i = 0; i < polygon.length; i++) {
+            if (i > 0) {
+                points.append(i % 2 == 0 ? ';' : ',');
+            }
+            // String.format would take longer than finding the polygon.
+            points.append(BigDecimal.valueOf(Math.round(100 * polygon[i]), 2));
+        }
+        return points.toString();
     }
 }
