@@ -1,6 +1,7 @@
 package io.flowcut.activities.output;
 
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.Rle;
 import java.awt.image.BufferedImage;
 import java.awt.image.DataBufferByte;
@@ -8,6 +9,7 @@ import java.awt.image.DataBufferInt;
 import java.awt.image.Raster;
 import java.awt.image.WritableRaster;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 /** Colours the masks of objects in an image, in the colours of {@link PalettePng}. Not thread-safe. */
 public final class MaskOverlay {
@@ -23,34 +25,42 @@ public final class MaskOverlay {
 
     /** The colours of an image, by the number of a pixel. {@link BufferedImage#setRGB} takes many times as long. */
     private interface Pixels {
-        int get(int index);
+        void whiten(int index);
 
-        void set(int index, int rgb);
+        /** Mixes a colour into a range of pixels. */
+        void tint(int from, int to, int red, int green, int blue);
     }
 
     private record PackedPixels(int[] colours) implements Pixels {
         @Override
-        public int get(int index) {
-            return colours[index];
+        public void whiten(int index) {
+            colours[index] = WHITE;
         }
 
         @Override
-        public void set(int index, int rgb) {
-            colours[index] = rgb;
+        public void tint(int from, int to, int red, int green, int blue) {
+            for (int i = from; i < to; i++) {
+                colours[i] =
+                        mix(colours[i] >> 16, red) << 16 | mix(colours[i] >> 8, green) << 8 | mix(colours[i], blue);
+            }
         }
     }
 
     private record BytePixels(byte[] bytes) implements Pixels {
         @Override
-        public int get(int index) {
-            return (bytes[3 * index] & 0xff) << 16 | (bytes[3 * index + 1] & 0xff) << 8 | (bytes[3 * index + 2] & 0xff);
+        public void whiten(int index) {
+            bytes[3 * index] = (byte) WHITE;
+            bytes[3 * index + 1] = (byte) WHITE;
+            bytes[3 * index + 2] = (byte) WHITE;
         }
 
         @Override
-        public void set(int index, int rgb) {
-            bytes[3 * index] = (byte) (rgb >> 16);
-            bytes[3 * index + 1] = (byte) (rgb >> 8);
-            bytes[3 * index + 2] = (byte) rgb;
+        public void tint(int from, int to, int red, int green, int blue) {
+            for (int i = 3 * from; i < 3 * to; i += 3) {
+                bytes[i] = (byte) mix(bytes[i], red);
+                bytes[i + 1] = (byte) mix(bytes[i + 1], green);
+                bytes[i + 2] = (byte) mix(bytes[i + 2], blue);
+            }
         }
     }
 
@@ -100,43 +110,49 @@ public final class MaskOverlay {
         int width = image.getWidth();
         // A line that is still seen when the image is reduced.
         int line = Math.max(1, width / LINE_SHARE);
-        byte[] background = new byte[width];
-        for (int y = 0, row = 0; y < image.getHeight(); y++, row += width) {
-            if (!Arrays.equals(labels, row, row + width, background, 0, width)
-                    || !Arrays.equals(outlined, row, row + width, background, 0, width)) {
-                paintRow(y, outlined, line, palette);
-            }
+        for (int y = 0; y < image.getHeight(); y++) {
+            int row = y * width;
+            forEachRun(labels, row, (from, to) -> {
+                int colour = 3 * (labels[from] & 0xff);
+                pixels.tint(from, to, palette[colour], palette[colour + 1], palette[colour + 2]);
+            });
+            forEachRun(outlined, row, (from, to) -> drawLine(outlined, row, from, to, line));
         }
         return image;
     }
 
-    private void paintRow(int y, byte[] outlined, int line, byte[] palette) {
-        int width = image.getWidth();
-        // Pixels beyond the image belong to the object, so a pixel at the edge is compared with itself.
-        int up = y < line ? 0 : line * width;
-        int down = y + line < image.getHeight() ? line * width : 0;
-        for (int x = 0, i = y * width; x < width; x++, i++) {
-            byte inside = outlined[i];
-            boolean border = inside != 0
-                    && ((x >= line && outlined[i - line] != inside)
-                            || (x + line < width && outlined[i + line] != inside)
-                            || outlined[i - up] != inside
-                            || outlined[i + down] != inside);
-            if (border) {
-                pixels.set(i, WHITE);
-            } else if (labels[i] != 0) {
-                pixels.set(i, blend(pixels.get(i), palette, 3 * (labels[i] & 0xff)));
+    private interface Runs {
+        void visit(int from, int to);
+    }
+
+    /** Visits the runs of equal labels in the row that begins at an index, without those of the background. */
+    private void forEachRun(byte[] objects, int row, Runs visitor) {
+        int end = row + image.getWidth();
+        for (int from = row, to; from < end; from = to) {
+            int equal = Arrays.mismatch(objects, from, end - 1, objects, from + 1, end);
+            to = equal < 0 ? end : from + equal + 1;
+            if (objects[from] != 0) {
+                visitor.visit(from, to);
             }
         }
     }
 
-    private static int blend(int rgb, byte[] palette, int at) {
-        int mixed = 0;
-        for (int channel = 0; channel < 3; channel++) {
-            int under = rgb >> (16 - 8 * channel) & 0xff;
-            int over = palette[at + channel] & 0xff;
-            mixed = mixed << 8 | ((100 - OPACITY_PERCENT) * under + OPACITY_PERCENT * over + 50) / 100;
+    /** Whitens the pixels of a run that have another label at the distance of a line's width. Pixels beyond the image belong to the object. */
+    private void drawLine(byte[] objects, int row, int from, int to, int line) {
+        int width = image.getWidth();
+        IntConsumer whiten = pixels::whiten;
+        LabelMap.forEachDifference(objects, Math.max(from, row + line), to, -line, whiten);
+        LabelMap.forEachDifference(objects, from, Math.min(to, row + width - line), line, whiten);
+        if (row >= line * width) {
+            LabelMap.forEachDifference(objects, from, to, -line * width, whiten);
         }
-        return mixed;
+        if (row + line * width < objects.length) {
+            LabelMap.forEachDifference(objects, from, to, line * width, whiten);
+        }
+    }
+
+    /** Mixes the lowest bytes of two numbers. */
+    private static int mix(int under, int over) {
+        return ((100 - OPACITY_PERCENT) * (under & 0xff) + OPACITY_PERCENT * (over & 0xff) + 50) / 100;
     }
 }

@@ -35,6 +35,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.imageio.stream.MemoryCacheImageOutputStream;
 import org.apache.commons.lang3.function.FailableBiConsumer;
+import org.bytedeco.opencv.opencv_core.Mat;
 
 /**
  * Tasks for Label Studio with predictions in them. Its template for video has boxes and no masks, that for images has masks and no
@@ -63,7 +64,7 @@ final class LabelStudioExport {
 
     private long objects;
 
-    private record EncodedFrame(byte[] planes, String task) {}
+    private record EncodedFrame(Mat planes, String task) {}
 
     private LabelStudioExport(Export export, DatasetImages images, FramePipeline pipeline, OutputFolder output) {
         dataset = export.dataset();

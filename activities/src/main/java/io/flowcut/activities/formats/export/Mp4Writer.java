@@ -18,8 +18,14 @@ import org.bytedeco.opencv.opencv_core.Rect;
 
 /** Writes an MP4 file that any browser plays: H.264, whose sides are even; an odd one loses a pixel. */
 final class Mp4Writer implements AutoCloseable {
-    /** A sharp image of moderate size. */
-    private static final double BITS_PER_PIXEL = 0.2;
+    /**
+     * The quantiser of every frame, which gives about the PSNR of x264's default quality. OpenH264's rate control needs twice the bytes for that, and
+     * more time.
+     */
+    private static final String QUANTISER = "22";
+
+    /** A player that seeks decodes from the last key frame. */
+    private static final int KEY_FRAME_INTERVAL = 250;
 
     /** OpenH264 encodes the slices of a frame side by side, on at most four threads. */
     private static final int MOST_SLICES = 4;
@@ -49,7 +55,11 @@ final class Mp4Writer implements AutoCloseable {
         recorder.setVideoOption("threads", slices);
         recorder.setFrameRate(framesPerSecond);
         recorder.setAspectRatio(pixelAspect);
-        recorder.setVideoBitrate((int) Math.min(50e6, BITS_PER_PIXEL * width * height * framesPerSecond));
+        recorder.setVideoOption("qmin", QUANTISER);
+        recorder.setVideoOption("qmax", QUANTISER);
+        // Deblocking takes an eighth of the encoder's time, and gains only 0.3 dB at this quantiser.
+        recorder.setVideoOption("loopfilter", "0");
+        recorder.setGopSize(KEY_FRAME_INTERVAL);
         recorder.setOption("movflags", "+faststart");
         call(recorder::start);
     }
@@ -70,20 +80,24 @@ final class Mp4Writer implements AutoCloseable {
         }
     }
 
-    /** Converts a frame of the video's size for {@link #add}. Any thread may call it. */
-    byte[] planes(RgbImage frame) {
+    /** Converts a frame of the video's size for {@link #add}. Any thread may call it. The result stays in native memory, which saves two copies. */
+    Mat planes(RgbImage frame) {
         try (Mat pixels = PlaneFilter.mat(frame.pixels(), frame.width(), frame.height(), 3);
                 Rect even = new Rect(0, 0, width, height);
-                Mat cut = new Mat(pixels, even);
-                Mat planes = new Mat()) {
+                Mat cut = new Mat(pixels, even)) {
+            Mat planes = new Mat();
             opencv_imgproc.cvtColor(cut, planes, opencv_imgproc.COLOR_RGB2YUV_I420);
-            return PlaneFilter.bytes(planes);
+            return planes;
         }
     }
 
-    void add(byte[] planes) {
-        call(() -> recorder.recordImage(
-                width, height, Frame.DEPTH_UBYTE, 1, width, avutil.AV_PIX_FMT_YUV420P, ByteBuffer.wrap(planes)));
+    /** @param planes are closed here */
+    void add(Mat planes) {
+        try (planes) {
+            ByteBuffer bytes = planes.data().capacity(planes.total()).asByteBuffer();
+            call(() ->
+                    recorder.recordImage(width, height, Frame.DEPTH_UBYTE, 1, width, avutil.AV_PIX_FMT_YUV420P, bytes));
+        }
     }
 
     @Override
