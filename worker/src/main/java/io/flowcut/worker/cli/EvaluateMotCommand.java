@@ -35,7 +35,7 @@ final class EvaluateMotCommand extends BaseCommand {
             required = true,
             paramLabel = "PATH",
             description =
-                    "Ground truth: MOTChallenge or MOTS text as SEQ/gt/gt.txt, gt/SEQ.txt or SEQ.txt, or masks as Annotations/SEQ/FRAME.png.")
+                    "Ground truth: MOTChallenge or MOTS text as SEQ/gt/gt.txt, gt/SEQ.txt or SEQ.txt, masks as Annotations/SEQ/FRAME.png, or an output folder of flowcut label.")
     private Path truth;
 
     @Option(

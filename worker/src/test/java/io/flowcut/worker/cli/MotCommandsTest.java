@@ -82,6 +82,16 @@ class MotCommandsTest extends CommandTest {
     }
 
     @Test
+    void anOutputIsGroundTruthWithItsClasses() throws IOException {
+        writeLabels();
+        succeed("export", path("out"), "--format", "mots", "--out", path("mots"));
+
+        assertPerfect(2, "out/annotations.json", "mots", "--masks");
+        assertPerfect(1, "out/annotations.json", "out", "--class", "dog");
+        assertThat(refusal("out/annotations.json", "out", "--gt-class", "cat")).contains("--gt-class: dog, person");
+    }
+
+    @Test
     void centresForgiveTheSizeOfABoxButNotItsPlace() throws IOException {
         Files.writeString(
                 Files.createDirectories(folder.resolve("keypoints")).resolve("a.txt"),

@@ -100,6 +100,16 @@ class PackedLayoutTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"files", "packed"})
+    void anOutputIsTheSameGroundTruthAsItsMasks(String layout) {
+        assertThat(succeed("evaluate", "mot", "--masks", "--gt", at(layout), "--pred", at("packed"))
+                        .out())
+                .contains("1.0000")
+                .isEqualTo(succeed("evaluate", "mot", "--gt", at("files/masks"), "--pred", at("packed"))
+                        .out());
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"ytvis", "coco", "yolo", "davis", "mots", "table", "rle"})
     void exportsAreTheSameBytes(String format) throws IOException {
         succeed("export", at("files"), "--format", format, "--out", at(format + "/export"));

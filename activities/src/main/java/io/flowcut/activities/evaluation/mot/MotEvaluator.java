@@ -4,6 +4,7 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
@@ -67,9 +68,13 @@ public final class MotEvaluator {
 
     /** @throws FlowCutException of type BadInput when a file is malformed, the two sides do not fit each other, or they fit in two ways */
     public Result evaluate(Path groundTruth) {
-        Map<String, Path> files = DatasetFinder.groundTruth(groundTruth, options.masks());
+        Optional<LabelledDataset> output =
+                Optional.of(groundTruth).filter(MotEvaluator::isOutput).map(MotEvaluator::open);
+        Map<String, Path> files = output.map(all -> sequences(all, groundTruth))
+                .orElseGet(() -> DatasetFinder.groundTruth(groundTruth, options.masks()));
         Map<String, String> partners = partners(files.keySet());
-        Map<String, Sequence> truths = readTruth(only(files, partners.keySet()::contains));
+        Map<String, Path> scored = only(files, partners.keySet()::contains);
+        Map<String, Sequence> truths = output.map(all -> readTruth(all, scored)).orElseGet(() -> readTruth(scored));
         Map<String, Sequence> found = MotText.read(only(texts, partners::containsValue));
         boolean masks = hasMasks(truths.values());
         boolean info = truths.values().stream().map(Sequence::source).anyMatch(DatasetFinder::hasSequenceInfo);
@@ -142,6 +147,32 @@ public final class MotEvaluator {
         Map<String, Path> some = new TreeMap<>(files);
         some.keySet().removeIf(names.negate());
         return some;
+    }
+
+    /** A benchmark may have an annotations.json beside its text files or images, so that file does not decide alone. */
+    private static boolean isOutput(Path path) {
+        return DatasetFinder.isLabels(path)
+                && (Files.isRegularFile(path) || Files.isRegularFile(path.resolve(OutputNames.SUMMARY)));
+    }
+
+    private static Map<String, Path> sequences(LabelledDataset output, Path source) {
+        Map<String, Path> sequences = new TreeMap<>();
+        output.videos().forEach(video -> sequences.put(video.name(), source));
+        if (sequences.isEmpty()) {
+            throw badInput(source, "no ground truth; it has no video");
+        }
+        return sequences;
+    }
+
+    private static Map<String, Sequence> readTruth(LabelledDataset output, Map<String, Path> wanted) {
+        Map<String, Sequence> sequences = new TreeMap<>();
+        for (LabelledVideo video : output.videos()) {
+            Path source = wanted.get(video.name());
+            if (source != null) {
+                sequences.put(video.name(), Sequence.ofOutput(source, output, video));
+            }
+        }
+        return sequences;
     }
 
     private static Map<String, Sequence> readTruth(Map<String, Path> files) {
@@ -248,7 +279,8 @@ public final class MotEvaluator {
             String example = found.names().get(0);
             throw badInput(truth.source(), "no mask has the name of a predicted frame, such as " + example);
         }
-        IntStream.range(0, partners.length)
+        IntStream.of(truth.frames())
+                .map(frame -> frame - 1)
                 .filter(i -> partners[i] < 0)
                 .forEach(i -> pairing.note(
                         "frames of the ground truth without predictions, whose objects count as missed",

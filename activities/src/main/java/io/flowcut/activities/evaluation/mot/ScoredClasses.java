@@ -106,7 +106,8 @@ final class ScoredClasses {
 
     private Optional<Set<String>> numbers(List<String> wanted, Sequence truth) {
         Set<String> numbers = new HashSet<>();
-        wanted.forEach(name -> numbers.addAll(numbers(name, names(truth), first)));
+        // The tracks of an output have the names of their classes.
+        wanted.forEach(name -> numbers.addAll(truth.text() ? numbers(name, names(truth), first) : Set.of(name)));
         return wanted.isEmpty() ? Optional.empty() : Optional.of(numbers);
     }
 

@@ -15,6 +15,7 @@ import io.flowcut.activities.output.LayeredMasks;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param frames the numbers of the frames that it tells of, ascending; the first frame of a video is 1, unless a text file has a 0
  * @param detections those of a frame, by its number; none for an unknown one
  * @param names the names of the frames from the first on, without endings; empty for a text file
- * @param categories how many rows of a text file have each class number, without those that are ignored
+ * @param categories how many detections have each class, without those that are ignored; a text file gives numbers, and a dataset names
  * @param size null where nothing tells it
  * @param text whether it is a text file, which has no line for the frames without objects
  */
@@ -53,13 +54,34 @@ record Sequence(
             found.add(MotDetection.of(map.voidLabel(), null, /* ignored= */ true, map.mask(map.voidLabel())));
             return found;
         };
-        return ofFrames(folder, ComputedList.of(files, CellTracking::numbered), size, detections);
+        return ofFrames(folder, ComputedList.of(files, CellTracking::numbered), Map.of(), size, detections);
     }
 
     private static Sequence ofFrames(
-            Path source, List<String> names, FrameSize size, IntFunction<List<MotDetection>> detections) {
+            Path source,
+            List<String> names,
+            Map<String, Integer> categories,
+            FrameSize size,
+            IntFunction<List<MotDetection>> detections) {
         int[] frames = IntStream.rangeClosed(1, names.size()).toArray();
-        return new Sequence(source, frames, detections, names, Map.of(), size, /* masks= */ true, /* text= */ false);
+        return new Sequence(source, frames, detections, names, categories, size, /* masks= */ true, /* text= */ false);
+    }
+
+    /** An output of FlowCut as the ground truth, which tells of its labelled frames alone. */
+    static Sequence ofOutput(Path source, LabelledDataset dataset, LabelledVideo video) {
+        Sequence all = ofTracks(source, dataset, video, /* layered= */ true);
+        int[] frames = IntStream.of(dataset.labelledFrames(video))
+                .map(frame -> frame + 1)
+                .toArray();
+        return new Sequence(
+                source,
+                frames,
+                all.detections,
+                all.names,
+                all.categories,
+                all.size,
+                /* masks= */ true,
+                /* text= */ false);
     }
 
     /** @param layered whether masks hide each other as in the PNG and MOTS files of the same labels */
@@ -84,7 +106,14 @@ record Sequence(
         };
         List<String> names =
                 ComputedList.of(dataset.frameNames(video), file -> CellTracking.numbered(Location.stemOfPath(file)));
-        return ofFrames(source, names, new FrameSize(video.width(), video.height()), detections);
+        Map<String, Integer> categories = new HashMap<>();
+        for (LabelledTrack track : tracks) {
+            String name = classes.get(track.category());
+            if (name != null) {
+                categories.merge(name, track.masks().size(), Integer::sum);
+            }
+        }
+        return ofFrames(source, names, categories, new FrameSize(video.width(), video.height()), detections);
     }
 
     int first() {
