@@ -2,6 +2,7 @@ package io.flowcut.worker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.testing.TestData;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
@@ -110,6 +112,23 @@ class UnusedOptionsTest extends CommandTest {
                         : "{\"path\": \"a.mp4\", \"prompts\": \"a.txt\"}\n");
 
         succeed("plan", path(list), "--first-frame=0", "--add-missing", "--prompts-size=64x48", "--prompts-step=2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--channel, a.mp4", "--slice, a.mts"})
+    void aPlaneIsRefusedForVideoFilesUnlessAStackIsAmongTheInputs(String option, String name) throws IOException {
+        Files.copy(TestData.path("cases/same-name/later/cam.mp4"), folder.resolve(name));
+
+        assertThat(run("label", path(name), "--out", path("o"), option, "1")).isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString().strip()).hasLineCount(1).contains(option + " has no effect on", name);
+
+        succeed(
+                "plan",
+                path(name),
+                TestData.golden("tiff/imagej.tif").toString(),
+                "--set=footage.channel=1",
+                "--set=footage.slice=1");
+        assertThat(out.toString()).contains("2 videos to label");
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.flowcut.activities.video.arena.ArenaRegions;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.input.LeftOutFiles;
+import io.flowcut.activities.video.input.PlaneOptions;
 import io.flowcut.activities.video.input.UnusedInputs;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.ArtifactRef;
@@ -41,7 +42,7 @@ import java.util.stream.Stream;
  *
  * @param worker how this process works
  * @param attributes whether the service knows our search attributes
- * @param notes is told what was read of the prompts
+ * @param notes is told what was read of the prompts, and what of the inputs is not used
  */
 public record Preparation(
         Storage storage, FlowCutConfig worker, boolean attributes, StepProgress progress, Consumer<String> notes) {
@@ -167,7 +168,9 @@ public record Preparation(
                 .takingPhotographs(config.prediction().named());
 
         ArenaRegions regions = new ArenaRegions(storage, config.footage());
+        boolean continues = config.dataset().append() || !known.ids().isEmpty();
         List<VideoSource> videos = resolver.resolve(inputs, known, progress);
+        PlaneOptions.check(storage.files(), videos, continues, notes);
         return new Inputs(regions.apply(videos, progress), resolver.prompts(), resolver.unused());
     }
 
