@@ -35,6 +35,9 @@ public final class RigidScene {
 
     private static final double OF_BACKGROUND = 0.9;
 
+    /** A point that moves much less than this does not pass the camera, however slow the background is. */
+    private static final double LEAST_PASSING = 0.5;
+
     private final Homography plane;
 
     /** The fundamental matrix, row by row; empty where the points fit none, as before a still camera. */
@@ -117,6 +120,22 @@ public final class RigidScene {
         double across = quantile(points, point -> epipolarDistance(point) / expectedError(point), 0.5);
         double along = quantile(points, this::parallax, 0.5) / mostParallax;
         return Math.max(across, along);
+    }
+
+    /**
+     * The share of the middle point's motion in the image by which it outruns the background. It is 0 or less for what is far away or keeps up with
+     * the camera, and approaches 1 for a near thing that the camera passes.
+     */
+    public double outrunning(List<Match> points) {
+        return quantile(points, this::outrunning, 0.5);
+    }
+
+    private double outrunning(Match point) {
+        float x = point.x();
+        float y = point.y();
+        double own = FlowField.length(point.laterX() - x, point.laterY() - y);
+        double background = FlowField.length(plane.x(x, y) - x, plane.y(x, y) - y);
+        return (own - background) / (own + LEAST_PASSING);
     }
 
     private double expectedError(Match point) {

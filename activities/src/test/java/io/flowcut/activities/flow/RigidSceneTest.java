@@ -39,6 +39,12 @@ class RigidSceneTest {
     }
 
     @Test
+    void aNearPostOutrunsTheBackgroundAndAVehicleAheadDoesNot() {
+        assertThat(street().outrunning(seen(50, () -> 5, 0, 0))).isGreaterThan(0.3);
+        assertThat(street().outrunning(seen(50, () -> 5, 0, 0.5))).isLessThan(0.1);
+    }
+
+    @Test
     void whatCrossesTheStreetLeavesThem() {
         assertThat(street().departure(seen(50, () -> 20, 3, 0))).isGreaterThan(4);
     }

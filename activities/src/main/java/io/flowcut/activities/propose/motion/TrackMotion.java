@@ -1,6 +1,8 @@
 package io.flowcut.activities.propose.motion;
 
+import com.google.common.primitives.Doubles;
 import io.flowcut.activities.flow.FlowPair;
+import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.flow.RigidScene.Match;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Plane;
@@ -35,6 +37,7 @@ final class TrackMotion {
     private final List<Track> tracks;
     private final MasksByFrame<Track> masks;
     private final List<List<Double>> departures = new ArrayList<>();
+    private final List<List<Double>> outrunning = new ArrayList<>();
     /** The windows of each track, with those that told nothing. */
     private final int[] windows;
 
@@ -43,8 +46,9 @@ final class TrackMotion {
     /**
      * @param departure the larger of {@link RigidScene#departure} and {@link Looming#departure}; empty where the flow could not follow the track or its background, or the shot is too short
      * @param objectness the mean under its masks; empty where none of their frames has any
+     * @param outrunning the median of {@link RigidScene#outrunning}; 0 where it was never measured
      */
-    record Measured(Track track, OptionalDouble departure, OptionalDouble objectness) {}
+    record Measured(Track track, OptionalDouble departure, OptionalDouble objectness, double outrunning) {}
 
     /** @param tracks in frames and pixels of the whole video */
     TrackMotion(View view, List<Track> tracks) {
@@ -54,6 +58,7 @@ final class TrackMotion {
         windows = new int[tracks.size()];
         for (int i = 0; i < tracks.size(); i++) {
             departures.add(new ArrayList<>());
+            outrunning.add(new ArrayList<>());
             objectness.add(new DoubleSummaryStatistics());
         }
     }
@@ -111,6 +116,7 @@ final class TrackMotion {
                 if (!points.isEmpty()) {
                     double alongAxis = looming.departure(own, cells.get(i).box());
                     departures.get(here.get(i).index()).add(Math.max(scene.departure(points), alongAxis));
+                    outrunning.get(here.get(i).index()).add(scene.outrunning(points));
                 }
             }
         });
@@ -131,6 +137,7 @@ final class TrackMotion {
         return new Measured(
                 tracks.get(index),
                 own.size() < LEAST_SHARE * windows[index] ? OptionalDouble.empty() : departure,
-                under.getCount() == 0 ? OptionalDouble.empty() : OptionalDouble.of(under.getAverage()));
+                under.getCount() == 0 ? OptionalDouble.empty() : OptionalDouble.of(under.getAverage()),
+                own.isEmpty() ? 0 : Median.of(Doubles.toArray(outrunning.get(index))));
     }
 }

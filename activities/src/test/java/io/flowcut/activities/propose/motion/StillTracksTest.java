@@ -6,6 +6,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.propose.motion.TrackMotion.Measured;
+import io.flowcut.workflows.video.Box;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.stream.IntStream;
@@ -24,7 +25,7 @@ class StillTracksTest {
                 .mapToObj(frame -> new TrackMask(frame, Rle.full(4, 4), 0.8))
                 .toList();
         return new Measured(
-                new Track(id, 0.6, masks, null), OptionalDouble.of(departure), OptionalDouble.of(objectness));
+                new Track(id, 0.6, masks, null), OptionalDouble.of(departure), OptionalDouble.of(objectness), 0);
     }
 
     @Test
@@ -44,7 +45,7 @@ class StillTracksTest {
 
     @Test
     void whatMovesNeedsNoObjectnessAndNorDoesWhatTheFlowCannotFollow() {
-        Measured blur = new Measured(HEDGE.track(), OptionalDouble.empty(), OptionalDouble.of(0));
+        Measured blur = new Measured(HEDGE.track(), OptionalDouble.empty(), OptionalDouble.of(0), 0);
 
         assertThat(DEFAULT.among(List.of(measured(1, 0, 20, 0), blur))).isEmpty();
     }
@@ -55,6 +56,24 @@ class StillTracksTest {
         Measured floor = measured(2, 0, 3.5, 0.15);
 
         assertThat(DEFAULT.among(List.of(object, floor))).containsExactly(2);
+    }
+
+    @Test
+    void aDistantObjectThatMovesNeedsNoObjectness() {
+        Rle speck = Rle.ofBox(new Box(10, 10, 5, 5), 100, 100);
+        Track distant = new Track(1, 0.5, List.of(new TrackMask(0, speck, 0.8)), null);
+
+        assertThat(DEFAULT.among(List.of(new Measured(distant, OptionalDouble.of(3.5), OptionalDouble.of(0.05), 0))))
+                .isEmpty();
+    }
+
+    @Test
+    void aTrunkThatTheCameraPassesGoesAlthoughItHasTheObjectnessOfAVan() {
+        Measured trunk = new Measured(VAN_AHEAD.track(), VAN_AHEAD.departure(), VAN_AHEAD.objectness(), 0.5);
+        Measured person = new Measured(VAN_AHEAD.track(), VAN_AHEAD.departure(), OptionalDouble.of(0.95), 0.5);
+
+        assertThat(DEFAULT.among(List.of(trunk))).containsExactly(4);
+        assertThat(DEFAULT.among(List.of(person))).isEmpty();
     }
 
     @Test
