@@ -133,21 +133,8 @@ def reply(page: webdriver.Chrome, answer: str) -> None:
 
 
 def tutorials(runs: Runs) -> Iterator[str]:
-    yield from model_tutorial(runs)
+    yield from main_tutorial(runs)
     yield from animals_tutorial(runs)
-    yield from cluster_tutorial(runs)
-
-
-def model_tutorial(runs: Runs) -> Iterator[str]:
-    """Follows docs/tutorial.md, whose images are outputs of FlowCut."""
-    videos = generate_mice(runs.out / "cages", "--clips 2 --objects 3 --frames 60 --seed 2")
-    out = runs.out / "out/cages"
-    if not (out / "comparison.png").exists():
-        flowcut("self-train", videos, "--scene", "--out", out, "-q")
-    for image in (out / "labels/labels.png", out / "comparison.png"):
-        file = runs.out / f"images/tutorial-{image.stem}.jpg"
-        Image.open(image).convert("RGB").save(file, quality=80, optimize=True)
-        yield file.name
 
 
 def animals_tutorial(runs: Runs) -> Iterator[str]:
@@ -198,34 +185,40 @@ def type_into(shell: subprocess.Popen[str], *lines: str) -> str:
     return printed
 
 
-def cluster_tutorial(runs: Runs) -> Iterator[str]:
-    """Types the commands of docs/cluster-tutorial.md, and gives their output too. It needs the program temporal."""
+def main_tutorial(runs: Runs) -> Iterator[str]:
+    """Types the commands of docs/tutorial.md, and gives their output too. It needs temporal and S3PROXY_JAR."""
     installed("temporal")
-    if listens(7233) or listens(5000):
-        sys.exit("the tutorial needs the ports 7233 and 5000")
-    blocks = runpy.run_path(str(ROOT / "tools/docs/run_commands.py"))["blocks"](ROOT / "docs/cluster-tutorial.md")
-    _, sample, services, kill, finish, stop, compare = (block.commands for block in blocks)
+    if any(map(listens, (5000, 7233, 8233, 9000))):
+        sys.exit("the tutorial needs the ports 5000, 7233, 8233 and 9000")
+    blocks = runpy.run_path(str(ROOT / "tools/docs/run_commands.py"))["blocks"](ROOT / "docs/tutorial.md")
+    sample, select, label, _, export, train, predict, _, s3, services, kill, again, stop = (b.commands for b in blocks)
     os.environ.update(MLFLOW_DISABLE_TELEMETRY="true", MLFLOW_SERVER_ENABLE_JOB_EXECUTION="false")
-    with tempfile.TemporaryDirectory() as work, server("bash", "-e") as shell, browser(1400, 860) as page:
+    images = runs.out / "images"
+    with tempfile.TemporaryDirectory() as work, server("bash", "-e") as shell:
         Path(work, "flowcut").symlink_to(FLOWCUT)
         Path(work, "serving").symlink_to(sys.prefix)
-        yield type_into(shell, f"cd '{work}'", *sample, *services, *kill)
-        workflows = "http://127.0.0.1:8233/namespaces/default/workflows"
-        page.get(workflows)
-        yield save(page, runs.out / "images/temporal-waiting.png", height=480)
-        yield type_into(shell, *finish)
-        page.get(f"{workflows}/{quote(type_into(shell, 'echo $job').strip(), safe='')}")
-        show_timeline(page, "Write annotations.json")
-        yield save(page, runs.out / "images/temporal-finished.png")
-        page.get(workflows)
-        page.find_element(By.XPATH, "//tr[contains(., 'Video')]//a[contains(@href, '/workflows/')]").click()
-        show_timeline(page, "Match masks into tracks")
-        yield save(page, runs.out / "images/temporal-video.png")
-        open_mlflow(page, "http://127.0.0.1:5000")
-        page.get("http://127.0.0.1:5000/#/experiments/1/runs")
-        page.find_element(By.PARTIAL_LINK_TEXT, "label ").click()
-        yield save(page, runs.out / "images/mlflow-labelling.png")
-        yield type_into(shell, *stop, *compare)
+        Path(work, "s3proxy.jar").symlink_to(os.environ["S3PROXY_JAR"])
+        Path(work, "s3proxy.properties").write_text("\n".join(s3))
+        out = Path(work, "out/cages")
+        yield type_into(shell, f"cd '{work}'", *sample, *select, *label)
+        with server(FLOWCUT, "review", out / "labels", "--serve") as process, browser(1360, 560) as page:
+            assert process.stdout is not None
+            page.get(process.stdout.readline().strip())
+            page.find_element(By.CSS_SELECTOR, ".tile img")
+            yield save(page, images / "tutorial-review.jpg")
+        yield type_into(shell, *export, *train, *predict)
+        Image.open(out / "predicted/labels.png").convert("RGB").save(images / "tutorial-predicted.jpg", quality=80)
+        yield type_into(shell, *services, *kill)
+        with browser(1400, 860) as page:
+            job = quote(type_into(shell, "echo $job").strip(), safe="")
+            page.get(f"http://127.0.0.1:8233/namespaces/default/workflows/{job}")
+            show_timeline(page, "Write annotations.json")
+            yield save(page, images / "temporal-finished.png")
+            open_mlflow(page, "http://127.0.0.1:5000")
+            page.get("http://127.0.0.1:5000/#/experiments/1/runs")
+            page.find_element(By.PARTIAL_LINK_TEXT, "label labels").click()
+            yield save(page, images / "mlflow-labelling.png")
+        yield type_into(shell, *again, *stop)
 
 
 def show_timeline(page: webdriver.Chrome, last_step: str) -> None:

@@ -173,6 +173,7 @@ def prepare(folder):
     (folder / "tools").symlink_to(ROOT / "tools")
     (folder / "torch").symlink_to(pathlib.Path(os.environ["TORCH_PYTHON"]).parent.parent)
     (folder / "serving").symlink_to(pathlib.Path(os.environ["MLFLOW_BIN"]).parent.parent)
+    (folder / "s3proxy.jar").symlink_to(os.environ["S3PROXY_JAR"])
     (folder / "venv").symlink_to(pathlib.Path(os.environ["FLOWCUT_REFERENCE_PYTHON"]).parent.parent)
     (folder / "analysis").symlink_to(pathlib.Path(os.environ["FLOWCUT_READERS_PYTHON"]).parent.parent)
     subprocess.run([os.environ["FLOWCUT_REFERENCE_PYTHON"], "-c", ANIMALS, folder / "mice.mp4"], check=True)
