@@ -25,7 +25,9 @@ GROUP_CHANNELS = 8
 LEVELS = 3
 POINTS = 4
 PATCH = 14
-MOST_PATCHES = 37
+# As in ObjectnessNetwork.java: the patches of a frame, and the fewest pixels along the side of a patch.
+PATCHES = 640
+FINEST = 9
 
 
 def resized(image: Array, height: int, width: int) -> Array:
@@ -78,7 +80,8 @@ def motion(frames: Array) -> Array:
 
 def descriptors(objectness: Any, frame: Array, height: int, width: int) -> Array:
     """The patch descriptors of a frame at a size, rounded to bytes as they were in training."""
-    rows, columns = (max(1, int(side * MOST_PATCHES / max(frame.shape[:2]) + 0.5)) for side in frame.shape[:2])
+    patch = max(FINEST, (frame.shape[0] * frame.shape[1] / PATCHES) ** 0.5)
+    rows, columns = (max(1, int(side / patch + 0.5)) for side in frame.shape[:2])
     image = cv2.resize(frame, (PATCH * columns, PATCH * rows), interpolation=cv2.INTER_AREA)
     feed = {objectness.get_inputs()[0].name: image.transpose(2, 0, 1)[None].astype(np.float32) / 255}
     patches = objectness.run(None, feed)[3].reshape(rows, columns, -1)

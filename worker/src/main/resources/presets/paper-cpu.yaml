@@ -8,7 +8,7 @@
 flow:
   model: dis              # ours: OpenCV's DIS in the place of RAFT
 features:
-  model: shipped-dinov2   # ours: ten blocks of DINOv2 ViT-S/14 in the place of DINO
+  model: shipped-dinov2   # ours: seven blocks of DINOv2 ViT-S/14 in the place of DINO
   size: fit294            # ours: 21x37 tokens of a 16:9 frame
   flowImage: false        # ours: motion against the camera gives far better cuts than DINOv2's features of the flow
 ncut:

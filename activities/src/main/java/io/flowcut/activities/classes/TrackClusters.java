@@ -1,14 +1,25 @@
 package io.flowcut.activities.classes;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.classes.Classifier.Prototype;
+import io.flowcut.activities.collection.OutputSnapshot;
+import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.OutputManifest;
+import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.ClassActivities.ClusterRequest;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.nio.FloatBuffer;
 import java.nio.IntBuffer;
@@ -18,12 +29,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.TermCriteria;
+import org.jspecify.annotations.Nullable;
 
-/** Groups the tracks of all videos by k-means on their embeddings, and names each after its cluster. */
-public record TrackClusters(ArtifactStore store) {
+/** Groups the tracks of all videos by k-means on their embeddings, and names each after its cluster. Embeddings and centres that another network computed are computed again. */
+public record TrackClusters(
+        ArtifactStore store, FileSystem files, Encoder encoder, Function<VideoInfo, FrameSource> videos) {
 
     /** Tracks that the centres are fitted on, spread evenly over the dataset: 15 MB. */
     private static final int SAMPLE = 10_000;
@@ -31,16 +45,59 @@ public record TrackClusters(ArtifactStore store) {
     private static final int RESTARTS = 10;
     private static final int ITERATIONS = 50;
 
+    /** @param encoder identifies the weights that computed them; absent where an earlier release stored them */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    private record Centres(
+            List<Prototype> prototypes, @Nullable String encoder) {}
+
     /** The same outcomes with named tracks. Videos are in memory one page at a time, and another attempt goes on with the next page. */
-    public ArtifactRef process(ArtifactRef recorded, PipelineConfig config, StepProgress progress) {
-        Classifier classifier = givenCentres(store, config)
-                .map(centres -> StoredJson.read(store, centres, Classifier.class))
-                .orElseGet(() ->
-                        classifier(sample(recorded, progress), config.classes().clusters()));
-        ArtifactRef stored = StoredJson.write(store, classifier);
+    public ArtifactRef process(ClusterRequest request, StepProgress progress) {
+        PipelineConfig config = request.config();
         TrackNaming naming = new TrackNaming(store, config, progress);
+        List<Prototype> centres = givenCentres(store, config)
+                .map(given -> comparable(given, request.output(), progress))
+                .orElseGet(() -> fit(
+                        sample(request.outcomes(), naming, progress),
+                        config.classes().clusters()));
+        ArtifactRef stored = StoredJson.write(store, new Centres(centres, encoder.identity()));
+        Classifier classifier = new Classifier(centres, 0, -1);
         return new Outcomes(store)
-                .replace(recorded, video -> Optional.of(naming.cluster(video, classifier, stored)), progress);
+                .replace(
+                        request.outcomes(),
+                        video -> Optional.of(naming.cluster(embedded(video, naming), classifier, stored)),
+                        progress);
+    }
+
+    private List<Prototype> comparable(ArtifactRef given, @Nullable String output, StepProgress progress) {
+        Centres centres = StoredJson.read(store, given, Centres.class);
+        if (encoder.identity().equals(centres.encoder())) {
+            return centres.prototypes();
+        }
+        if (output == null) {
+            // The job then starts again, and names its output.
+            throw FlowCutException.lost(given.uri(), "these cluster centres were computed by another network", null);
+        }
+        CentreMigration migration =
+                new CentreMigration(store, encoder, videos, progress.tally("earlier tracks embedded"));
+        Location collection = Location.of(OutputManifest.published(output));
+        new OutputSnapshot(files, store, collection).forEachStored(video -> {
+            if (video.origin().orElseThrow().clustered()) {
+                migration.add(video);
+            }
+        });
+        return migration.centres(centres.prototypes(), collection);
+    }
+
+    /** The video with the embeddings of this encoder. It has others if it was finished before an upgrade. */
+    private VideoResult embedded(VideoResult video, TrackNaming naming) {
+        if (video.naming().orElseThrow().encoder().equals(encoder.identity())) {
+            return video;
+        }
+        new TrackEmbeddings(store, video, encoder, naming.progress())
+                .compute(
+                        () -> videos.apply(video.info()),
+                        naming.progress().tally("frames and batches of tracks embedded"));
+        return naming.process(video, encoder);
     }
 
     /** The centres of the collection that a job adds to, if it has some. */
@@ -61,16 +118,16 @@ public record TrackClusters(ArtifactStore store) {
                 .flatMap(sources -> store.present(sources[1]));
     }
 
-    private static Classifier classifier(List<Embedding> sample, int clusters) {
+    private static List<Prototype> fit(List<Embedding> sample, int clusters) {
         List<String> names = ClassDefinitions.clusters(clusters).names();
-        List<Classifier.Prototype> centres = new ArrayList<>();
+        List<Prototype> centres = new ArrayList<>();
         for (Embedding centre : centres(sample, names.size())) {
-            centres.add(new Classifier.Prototype(names.get(centres.size()), true, centre));
+            centres.add(new Prototype(names.get(centres.size()), true, centre));
         }
-        return new Classifier(centres, 0, -1);
+        return centres;
     }
 
-    private List<Embedding> sample(ArtifactRef recorded, StepProgress progress) {
+    private List<Embedding> sample(ArtifactRef recorded, TrackNaming naming, StepProgress progress) {
         Outcomes outcomes = new Outcomes(store);
         long tracks = outcomes.from(0, recorded)
                 .flatMap(outcome -> outcome.result().stream())
@@ -82,7 +139,7 @@ public record TrackClusters(ArtifactStore store) {
         StepProgress sampled = progress.tally("videos sampled");
         for (VideoResult video :
                 Outcomes.prefetched(store, outcomes.labelled(recorded), one -> List.of(embeddings(one)))) {
-            for (Embedding embedding : JsonLines.read(store, embeddings(video), Embedding.class)) {
+            for (Embedding embedding : JsonLines.read(store, embeddings(embedded(video, naming)), Embedding.class)) {
                 if (seen++ % stride == 0) {
                     sample.add(embedding);
                 }

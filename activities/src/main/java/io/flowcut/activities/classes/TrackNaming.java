@@ -70,7 +70,7 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config, StepProgre
             Optional<ArtifactRef> known = find(key);
             ArtifactRef named = known.orElseGet(() -> compute(key, video, tracks.read(), classes.classifier()));
             ModelUse model = encoder.model();
-            return result(video, named, model.name(), classes.definitions(), sources)
+            return result(video, named, model.name(), encoder.identity(), classes.definitions(), sources)
                     .after(stats(STEP, video, known, time).with(List.of(model)));
         }
     }
@@ -83,7 +83,13 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config, StepProgre
             Optional<ArtifactRef> known = find(key);
             ArtifactRef named = known.orElseGet(
                     () -> compute(key, video, JsonLines.read(store, before.embeddings(), Embedding.class), centres));
-            return result(video, named, before.model(), before.classes(), List.of(before.sources(), storedCentres))
+            return result(
+                            video,
+                            named,
+                            before.model(),
+                            before.encoder(),
+                            before.classes(),
+                            List.of(before.sources(), storedCentres))
                     .after(stats(key.step(), video, known, time));
         }
     }
@@ -142,11 +148,17 @@ public record TrackNaming(ArtifactStore store, PipelineConfig config, StepProgre
     }
 
     private VideoResult result(
-            VideoResult video, ArtifactRef stored, String model, ArtifactRef classes, List<ArtifactRef> sources) {
+            VideoResult video,
+            ArtifactRef stored,
+            String model,
+            String encoder,
+            ArtifactRef classes,
+            List<ArtifactRef> sources) {
         Named named = StoredJson.read(store, stored, Named.class);
         ArtifactRef kept = StoredJson.write(
                 store, Stream.concat(sources.stream(), Stream.of(stored)).toList());
-        Optional<Naming> naming = Optional.of(new Naming(model, classes, named.embeddings(), kept, named.leftOut()));
+        Optional<Naming> naming = Optional.of(
+                new Naming(model, classes, named.embeddings(), kept, named.leftOut(), Optional.empty(), encoder));
         VideoResult result = video.with(
                 named.tracks(), named.segments(), named.masks(), named.trackCount(), named.segmentCount(), naming);
         if (named.leftOut() == 0 || video.info().doubts().isEmpty()) {

@@ -82,7 +82,7 @@ record RestoredVideos(ArtifactStore store, LabelReadBack labels, String namedBy)
         }
         ClassDefinitions classes = new ClassDefinitions(ClassDefinitions.Definition.all(labels.classes()), List.of());
         return Optional.of(new Naming(
-                namedBy, classes.store(store), none, StoredJson.write(store, List.of()), 0, Optional.of(searched)));
+                namedBy, classes.store(store), none, StoredJson.write(store, List.of()), 0, Optional.of(searched), ""));
     }
 
     private VideoInfo info(

@@ -29,6 +29,9 @@ public final class VideoOrigins {
     private final Map<String, Object> settings;
     private final String ofTheJob;
 
+    /** How earlier releases recorded the same job if it was given {@code features.model=no-davis}. */
+    private final String ofNoDavis;
+
     public VideoOrigins(PipelineConfig config) {
         this.config = config;
         settings = VideoOrigin.changed(Settings.values(config));
@@ -46,6 +49,8 @@ public final class VideoOrigins {
                 .filter(revision -> !revision.isEmpty())
                 .ifPresent(revision -> asked.put("revision", revision));
         ofTheJob = Json.text(asked);
+        asked.putIfAbsent("features.model", "no-davis");
+        ofNoDavis = Json.text(asked);
     }
 
     /** The same video with its origin. */
@@ -59,7 +64,11 @@ public final class VideoOrigins {
 
     /** As {@link VideoOrigin#request}. */
     String request(VideoSource video) {
-        return new Sha256().text(ofTheJob).text(Json.text(video)).hex();
+        return request(ofTheJob, video);
+    }
+
+    private static String request(String job, VideoSource video) {
+        return new Sha256().text(job).text(Json.text(video)).hex();
     }
 
     /** Whether this job asks for a video what an earlier one did, wherever the video lies now. */
@@ -74,9 +83,8 @@ public final class VideoOrigins {
             boolean samePart = part(before.with(Settings.with(before.settings(), ofMethod)))
                     .equals(part(now));
             Optional<VideoSource.Choice> choice = samePart ? before.choice() : now.choice();
-            return earlier.request()
-                    .equals(request(
-                            new VideoSource(now.videoId(), before.uri(), now.frameList(), choice, now.prompts())));
+            VideoSource video = new VideoSource(now.videoId(), before.uri(), now.frameList(), choice, now.prompts());
+            return List.of(request(video), request(ofNoDavis, video)).contains(earlier.request());
         }
         // Releases up to 0.6.0 recorded only the settings, and the first ones kept tracks of any score by default.
         Map<String, Object> recorded = new TreeMap<>(earlier.settings());

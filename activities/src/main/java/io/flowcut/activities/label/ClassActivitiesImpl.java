@@ -3,6 +3,7 @@ package io.flowcut.activities.label;
 import io.flowcut.activities.base.step.ActivityBoundary;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.classes.ClassEmbeddings;
 import io.flowcut.activities.classes.TrackClusters;
 import io.flowcut.activities.classes.TrackEmbeddings;
@@ -23,6 +24,7 @@ import java.util.function.Function;
 public final class ClassActivitiesImpl implements ClassActivities {
 
     private final ArtifactStore store;
+    private final FileSystem files;
     private final Function<VideoInfo, FrameSource> videos;
     private final Function<ClassesConfig, Encoder> encoders;
 
@@ -31,8 +33,12 @@ public final class ClassActivitiesImpl implements ClassActivities {
 
     /** @param encoders opens the encoder that the settings ask for */
     public ClassActivitiesImpl(
-            ArtifactStore store, Function<VideoInfo, FrameSource> videos, Function<ClassesConfig, Encoder> encoders) {
+            ArtifactStore store,
+            FileSystem files,
+            Function<VideoInfo, FrameSource> videos,
+            Function<ClassesConfig, Encoder> encoders) {
         this.store = store;
+        this.files = files;
         this.videos = videos;
         this.encoders = encoders;
     }
@@ -79,7 +85,10 @@ public final class ClassActivitiesImpl implements ClassActivities {
 
     @Override
     public ArtifactRef clusterTracks(ClusterRequest request) {
-        return ActivityBoundary.call(
-                progress -> new TrackClusters(store).process(request.outcomes(), request.config(), progress));
+        return ActivityBoundary.call(progress -> {
+            try (Encoder encoder = encoders.apply(request.config().classes())) {
+                return new TrackClusters(store, files, encoder, videos).process(request, progress);
+            }
+        });
     }
 }

@@ -23,8 +23,9 @@ public final class KeptScans implements AutoCloseable {
      *
      * @param fingerprint identifies its frames; empty for a TIFF stack
      * @param listing what was read of its packets
+     * @param method identifies the scanner and its network
      */
-    public record Entry(String uri, String fingerprint, ArtifactRef listing, List<ArtifactRef> parts) {}
+    public record Entry(String uri, String fingerprint, ArtifactRef listing, List<ArtifactRef> parts, String method) {}
 
     private record Root(String scansOf, ArtifactRef entries) {}
 

@@ -14,6 +14,7 @@ import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.select.ClipChooser;
 import io.flowcut.activities.select.Scan;
 import io.flowcut.activities.select.ScannedVideo;
+import io.flowcut.activities.select.VideoScanner;
 import io.flowcut.activities.video.FrameChecksums;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.Markdown;
@@ -127,7 +128,9 @@ public final class LabelledFootage {
                     .filter(video -> unseen.containsKey(video.videoId())
                             && video.footage().fingerprint().equals(entry.fingerprint()))
                     .toList();
+            // The appearances that another network computed cannot be compared.
             if (!same.isEmpty()
+                    && VideoScanner.key().hex().equals(entry.method())
                     && entry.parts().stream()
                             .allMatch(part -> store.present(part).isPresent())) {
                 Scan scan = ScannedVideo.Result.read(store, entry.parts()).scan();

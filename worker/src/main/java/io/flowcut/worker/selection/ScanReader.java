@@ -9,6 +9,7 @@ import io.flowcut.activities.select.ClipChooser;
 import io.flowcut.activities.select.Scan;
 import io.flowcut.activities.select.ScannedVideo;
 import io.flowcut.activities.select.StoredScans;
+import io.flowcut.activities.select.VideoScanner;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -40,7 +41,8 @@ final class ScanReader {
                     source.uri(),
                     video.checksums().fingerprint(),
                     video.listed().stored(),
-                    result.parts());
+                    result.parts(),
+                    VideoScanner.key().hex());
         }
 
         /** Some of its frames, as footage that further clips are to differ from. */

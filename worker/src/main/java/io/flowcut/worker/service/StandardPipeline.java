@@ -113,7 +113,7 @@ public class StandardPipeline implements Pipeline {
         List<Object> activities = List.of(
                 new ChunkActivitiesImpl(host, networks),
                 new VideoActivitiesImpl(new VideoProber(storage), host, networks),
-                new ClassActivitiesImpl(store, videos, encoders),
+                new ClassActivitiesImpl(store, storage.files(), videos, encoders),
                 new DatasetActivitiesImpl(store, FrameNames.stored(store), storage.files()),
                 new AssemblyActivitiesImpl(storage),
                 new TrainingActivitiesImpl(store, backend, datasets, storage.files(), LegLength.STANDARD),

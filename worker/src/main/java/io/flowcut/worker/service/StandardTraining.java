@@ -11,6 +11,7 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
+import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.models.trained.TrainingVideos;
 import io.flowcut.activities.output.OutputFolder;
@@ -94,6 +95,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
 
     @Override
     public Validation validate(Path model, String dataset, TrainingConfig config, Runnable alive) {
+        requireUsable(model);
         try (ModelRuntime runtime = runtime(config);
                 Lease<InstanceModel> loaded =
                         networks(runtime).trained().find(model.toString()).open();
@@ -120,6 +122,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
     @Override
     public TrainingData nextLabels(
             Path model, TrainingData dataset, TrainingConfig config, String output, Runnable alive) {
+        requireUsable(model);
         try (ModelRuntime runtime = runtime(config);
                 AssembledDataset data = AssembledDataset.open(dataset.uri(), storage)) {
             LabelSelector selector = new LabelSelector(predictor(model, runtime), storage, config.rounds());
@@ -133,6 +136,13 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
             String validation = dataset.validationDigest();
             return new TrainingData(
                     output, written.digest(), dataset.name(), written.segments(), validated, validation);
+        }
+    }
+
+    /** An earlier release exported models without their objectness network. A training run that it began then starts again. */
+    private static void requireUsable(Path model) {
+        if (ModelDescription.read(model).lacksObjectness(model)) {
+            throw FlowCutException.lost("the model", "was trained on the objectness network of another release", null);
         }
     }
 

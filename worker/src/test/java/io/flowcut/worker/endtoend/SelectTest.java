@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.output.KeptScans;
 import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.video.TestVideo;
+import io.flowcut.worker.config.StorageConfig;
+import io.flowcut.worker.output.Output;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -141,6 +146,23 @@ class SelectTest {
         JsonNode next = succeed(select("--unlike", labels, "--clips=1"));
         assertThat(next.get("warnings")).isEmpty();
         assertThat(rows().get(0)).startsWith(other + ",");
+
+        attributeScansToAnotherNetwork();
+        assertThat(succeed(select("--unlike", labels, "--clips=1"))
+                        .get("warnings")
+                        .toString())
+                .contains("not compared with 1 labelled video");
+    }
+
+    private void attributeScansToAnotherNetwork() {
+        try (Storage storage = new Storage(Output.store(StorageConfig.DEFAULT, out().toString()));
+                KeptScans kept = new KeptScans(storage.artifacts())) {
+            KeptScans.forEach(
+                    storage.artifacts(),
+                    scan -> kept.add(new KeptScans.Entry(
+                            scan.uri(), scan.fingerprint(), scan.listing(), scan.parts(), "other")));
+            kept.commit(Location.of(out()).uri());
+        }
     }
 
     @Test

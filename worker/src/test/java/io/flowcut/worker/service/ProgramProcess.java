@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,9 +48,8 @@ public final class ProgramProcess implements AutoCloseable {
         return start(command, logs, name, environment);
     }
 
-    /** The same with the last release, which {@code .ci/run} builds. Without its build the calling test is skipped, or fails when FLOWCUT_REQUIRE_SERVICES=1. */
-    public static ProgramProcess released(
-            Path logs, String name, Map<String, String> environment, List<String> arguments) {
+    /** The launcher of the last release, which {@code .ci/run} builds. Without its build the calling test is skipped, or fails when FLOWCUT_REQUIRE_SERVICES=1. */
+    private static String release() {
         String launcher = System.getenv("FLOWCUT_RELEASE");
         if (launcher == null) {
             String missing = "no build of the release (set FLOWCUT_RELEASE)";
@@ -56,7 +58,24 @@ public final class ProgramProcess implements AutoCloseable {
             }
             Assumptions.abort("skipped: " + missing);
         }
-        List<String> command = new ArrayList<>(List.of(launcher));
+        return launcher;
+    }
+
+    /** Gives a model of the preset tiny the objectness network of release 0.8, as the manual tells users to. */
+    public static void copyReleasedObjectness(Path model) throws IOException {
+        Path jar = Path.of(release()).resolveSibling("lib/flowcut-activities-0.8.0.jar");
+        try (FileSystem archive = FileSystems.newFileSystem(jar)) {
+            Files.copy(
+                    archive.getPath("model/objectness/model.onnx"),
+                    model.resolve("objectness.onnx"),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    /** Starts the last release. */
+    public static ProgramProcess released(
+            Path logs, String name, Map<String, String> environment, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(release()));
         command.addAll(arguments);
         Map<String, String> quick = new HashMap<>(environment);
         quick.put(

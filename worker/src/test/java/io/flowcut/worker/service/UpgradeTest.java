@@ -102,7 +102,27 @@ class UpgradeTest {
     }
 
     @Test
-    void aTrainingRunGoesOnFromItsCheckpointAndEndsWithTheWeightsOfTheRelease() throws Exception {
+    void fineTuningGoesOnFromItsCheckpointAndEndsWithTheWeightsOfTheRelease() throws Exception {
+        String data = datasetOfTheRelease();
+        runRelease(train(data, folder.resolve("parent"), ""));
+        String parent = folder.resolve("parent/model").toString();
+        runRelease(train(data, folder.resolve("plain"), parent));
+
+        assertThat(trainAcrossTheUpgrade(data, parent)).isGreaterThanOrEqualTo(8);
+    }
+
+    @Test
+    void aTrainingRunOnTheReleasesBackboneStartsAgainAndEndsWithTodaysWeights() throws Exception {
+        String data = datasetOfTheRelease();
+        try (ProgramProcess plain =
+                ProgramProcess.start(folder, "plain", Map.of(), train(data, folder.resolve("plain"), ""))) {
+            assertThat(plain.waitFor(300)).as(plain::err).isZero();
+        }
+
+        trainAcrossTheUpgrade(data, "");
+    }
+
+    private String datasetOfTheRelease() throws InterruptedException {
         String clips = folder.resolve("clips").toString();
         String data = folder.resolve("data").toString();
         runRelease(List.of("generate", "--clips", "4", "--frames", "8", "--size", "96x64", "--out", clips));
@@ -116,10 +136,14 @@ class UpgradeTest {
                 "assembly.valShare=0.3",
                 "--set",
                 "assembly.minScore=0"));
-        runRelease(train(data, folder.resolve("plain")));
+        return data;
+    }
+
+    /** Checks that the run ends with the weights in the folder "plain", and returns the lowest step that was seen after the upgrade. */
+    private long trainAcrossTheUpgrade(String data, String weights) throws Exception {
         try (Cluster cluster = new Cluster(server, folder)) {
             new EngineFaults(cluster, folder).slowDownTraining();
-            List<String> train = train(data, cluster.out());
+            List<String> train = train(data, cluster.out(), weights);
             String job;
             try (ProgramProcess released = cluster.beginByRelease(train)) {
                 Cluster.eventually(
@@ -144,9 +168,9 @@ class UpgradeTest {
             assertThat(today.waitFor(60)).as(today::err).isZero();
             assertThat(today.err()).contains("resuming job " + job);
             assertThat(end.state()).isEqualTo("done");
-            assertThat(lowestStep).hasValueGreaterThanOrEqualTo(8);
             assertThat(cluster.out().resolve(WEIGHTS))
                     .hasSameBinaryContentAs(folder.resolve("plain").resolve(WEIGHTS));
+            return lowestStep.get();
         }
     }
 
@@ -179,9 +203,10 @@ class UpgradeTest {
         }
     }
 
-    private static List<String> train(String data, Path out) {
+    private static List<String> train(String data, Path out, String weights) {
         List<String> arguments = new ArrayList<>(List.of("train", "--data", data, "--out", out.toString()));
         Stream.of(
+                        "network.weights=" + weights,
                         "training.steps=30",
                         "training.batch=1",
                         "training.checkpointSteps=2",

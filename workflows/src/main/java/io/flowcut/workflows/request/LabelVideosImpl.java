@@ -221,7 +221,8 @@ public final class LabelVideosImpl extends StagedWorkflow implements RequestWork
         if (request.config().classes().clusters() > 0) {
             outcomes = Optional.of(onCpu(ClassActivities.class, request)
                     .to("Cluster the tracks of all videos")
-                    .clusterTracks(new ClassActivities.ClusterRequest(outcomes.get(), request.config())));
+                    .clusterTracks(
+                            new ClassActivities.ClusterRequest(outcomes.get(), request.config(), request.output())));
         }
         return activities
                 .to(

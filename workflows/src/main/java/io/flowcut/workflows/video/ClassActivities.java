@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.temporal.activity.ActivityInterface;
+import org.jspecify.annotations.Nullable;
 
 /** The steps that give tracks their classes. */
 @ActivityInterface
@@ -13,9 +14,15 @@ public interface ClassActivities {
     @JsonIgnoreProperties(ignoreUnknown = true)
     record NamingRequest(VideoResult video, PipelineConfig config) {}
 
-    /** @param outcomes of all videos, after {@link #nameTracks} */
+    /**
+     * @param outcomes of all videos, after {@link #nameTracks}
+     * @param output the URI of the job's output; absent in a request of an earlier release
+     */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record ClusterRequest(ArtifactRef outcomes, PipelineConfig config) {}
+    record ClusterRequest(
+            ArtifactRef outcomes,
+            PipelineConfig config,
+            @Nullable String output) {}
 
     /** Whether all that {@link #embedTracks} computes is stored. It runs no network. */
     boolean hasEmbeddings(NamingRequest request);

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param sources list of what the names were made from, which is to be kept with them
  * @param leftOut tracks that were none of the classes, and are not in the labels
  * @param searched present where the video was read back from its labels: {@code classes} are then those of the whole output, and these are its own
+ * @param encoder identifies the weights that computed {@code embeddings}; empty where that was not recorded
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Naming(
@@ -23,12 +24,14 @@ public record Naming(
         ArtifactRef embeddings,
         ArtifactRef sources,
         int leftOut,
-        @Added Optional<List<String>> searched) {
+        @Added Optional<List<String>> searched,
+        @Added String encoder) {
     public Naming {
+        encoder = encoder == null ? "" : encoder;
         searched = searched == null ? Optional.empty() : searched;
     }
 
     public Naming(String model, ArtifactRef classes, ArtifactRef embeddings, ArtifactRef sources, int leftOut) {
-        this(model, classes, embeddings, sources, leftOut, Optional.empty());
+        this(model, classes, embeddings, sources, leftOut, Optional.empty(), "");
     }
 }

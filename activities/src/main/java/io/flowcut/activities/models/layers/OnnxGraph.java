@@ -132,21 +132,18 @@ public final class OnnxGraph {
     }
 
     /**
-     * Adds what another ONNX file computes for its first output. Its names stay, so a graph can include only one file.
+     * Adds what another ONNX file computes from one of its values to another. Its names stay, so a graph can include only one file.
      *
-     * @param input takes the place of its only input
+     * @param input takes the place of the value {@code from}
      */
-    public Value include(byte[] file, Value input) {
-        GraphProto other;
-        try {
-            other = ModelProto.parseFrom(file).getGraph();
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("not an ONNX file", e);
+    public Value include(byte[] file, String from, String to, Value input) throws InvalidProtocolBufferException {
+        GraphProto other = ModelProto.parseFrom(file).getGraph();
+        if (other.getNodeList().stream().noneMatch(node -> node.getOutputList().contains(to))) {
+            throw new InvalidProtocolBufferException("it has no value " + to);
         }
-        String output = other.getOutput(0).getName();
-        rename(input, other.getInput(0).getName());
-        copy(other, Set.of(), List.of(output));
-        return new Value(output);
+        rename(input, from);
+        copy(other, Set.of(from), List.of(to));
+        return new Value(to);
     }
 
     /** Adds what another graph computes from the values that are the inputs of this one, and makes some of its values the outputs. */

@@ -159,5 +159,9 @@ final class ClipModel implements InstanceModel {
     @Override
     public void close() {
         network.close();
+        // All models share the shipped network.
+        objectness
+                .filter(own -> !own.checkpoint().equals(ObjectnessNetwork.SHIPPED))
+                .ifPresent(own -> own.network().close());
     }
 }

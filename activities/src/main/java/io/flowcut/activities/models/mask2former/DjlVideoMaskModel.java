@@ -70,11 +70,6 @@ public final class DjlVideoMaskModel implements VideoMaskModel {
             throw missingModel(
                     folder, "no " + ModelDescription.GRAPH + "; copy the whole folder that flowcut train wrote");
         }
-        if (!Mask2Former.descriptors(config).equals(description.look())) {
-            throw missingModel(
-                    folder.resolve(ModelDescription.FILE),
-                    "this version of FlowCut computes other patch descriptors than the one that trained the model; train it again");
-        }
         NDManager manager = placement.newManager();
         Path weights = folder.resolve(ModelDescription.WEIGHTS);
         VideoMaskNetwork network = Layer.load(manager, weights, () -> new VideoMaskNetwork(config));

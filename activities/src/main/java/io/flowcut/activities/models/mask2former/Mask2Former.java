@@ -19,6 +19,7 @@ import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,13 +60,8 @@ public record Mask2Former(BiFunction<Path, Placement, VideoMaskModel> loader) im
 
     static ModelDescription describe(NetworkConfig network, int clipFrames, long step, int seed) {
         String input = COLOURS + (network.motion() ? MOTION : "") + (network.look() ? LOOK : "");
-        return new ModelDescription(
-                ModelDescription.FORMAT, network, clipFrames, input, descriptors(network), step, seed, List.of());
-    }
-
-    /** The checkpoint that the patch descriptors of such a network come from today; empty when it takes none. */
-    static String descriptors(NetworkConfig network) {
-        return network.look() ? ObjectnessNetwork.checkpoint() : "";
+        String look = network.look() ? ObjectnessNetwork.SHIPPED : "";
+        return new ModelDescription(ModelDescription.FORMAT, network, clipFrames, input, look, step, seed, List.of());
     }
 
     @Override
@@ -88,9 +84,17 @@ public record Mask2Former(BiFunction<Path, Placement, VideoMaskModel> loader) im
     public InstanceModel open(
             String name, Path folder, Summary summary, ModelRuntime runtime, ObjectnessNetwork objectness) {
         Network<VideoMaskModel> network = runtime.network(name, engine(), placement -> loader.apply(folder, placement));
-        return network.run("loading", one -> {
-            Optional<ObjectnessNetwork> descriptors = Optional.of(objectness).filter(any -> one.needsDescriptors());
-            return new ClipModel(summary, one.height(), one.width(), descriptors, network);
-        });
+        try {
+            return network.run("loading", one -> {
+                Optional<ObjectnessNetwork> descriptors = one.needsDescriptors()
+                        ? Optional.of(
+                                DescriptorSource.ownCopy(name, folder, runtime).orElse(objectness))
+                        : Optional.empty();
+                return new ClipModel(summary, one.height(), one.width(), descriptors, network);
+            });
+        } catch (FlowCutException e) {
+            network.close();
+            throw e;
+        }
     }
 }

@@ -4,10 +4,12 @@ import ai.djl.ndarray.NDManager;
 import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Pass;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.MaskLoss;
+import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
@@ -68,6 +70,10 @@ public final class Mask2FormerLearner implements Learner {
         Mask2Former.describe(layout, loop.clipFrames(), step, loop.seed())
                 .startedFrom(initial.map(InitialWeights::description).orElse(""))
                 .write(folder);
+        if (layout.look()) {
+            // With its own copy, the model outlasts this release's networks.
+            ShippedModel.OBJECTNESS.copyGraph(folder.resolve(ModelDescription.OBJECTNESS));
+        }
     }
 
     @Override

@@ -10,14 +10,17 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.runtime.TensorNetwork;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ReleasedWeights;
 import io.flowcut.activities.models.store.ShippedModel;
 import java.util.List;
 
 /**
  * The objectness and the instance embedding of each patch of a frame. The network is the first blocks of DINOv2 ViT-S/14
  * (Oquab et al., 2024) with small heads that were self-trained on FlowCut's pseudo-labels. Thread-safe.
+ *
+ * @param checkpoint the digest of the weights that its descriptors come from. Trained models record it, and work with any export of those weights
  */
-public record ObjectnessNetwork(Network<Graph> network) {
+public record ObjectnessNetwork(Network<Graph> network, String checkpoint) {
     /**
      * Numbers of an instance embedding: a row, a column, two of no meaning, and how sharp it is. All parts of an object have the same
      * one, as far as the network can tell (Neven et al., Instance Segmentation by Jointly Optimizing Spatial Embeddings and Clustering
@@ -26,6 +29,9 @@ public record ObjectnessNetwork(Network<Graph> network) {
     public static final int EMBEDDING = 5;
 
     private static final ModelCard CARD = ShippedModel.OBJECTNESS.card();
+
+    /** The checkpoint of the shipped network. */
+    public static final String SHIPPED = CARD.origin().weightsSha256().orElseThrow();
 
     /** The number of patches in the frames that the heads were trained on. */
     private static final int PATCHES = 640;
@@ -46,12 +52,7 @@ public record ObjectnessNetwork(Network<Graph> network) {
     }
 
     public ObjectnessNetwork(ModelRuntime runtime) {
-        this(runtime.network(ShippedModel.OBJECTNESS));
-    }
-
-    /** The digest of the checkpoint that descriptors come from. Trained models record it, and work with any export of it. */
-    public static String checkpoint() {
-        return CARD.origin().weightsSha256().orElseThrow();
+        this(runtime.network(ShippedModel.OBJECTNESS), SHIPPED);
     }
 
     /** The prediction for a frame, on a grid of so many places. */
@@ -84,6 +85,10 @@ public record ObjectnessNetwork(Network<Graph> network) {
     }
 
     private int patches(int side, RgbImage frame) {
+        if (checkpoint.equals(ReleasedWeights.CHECKPOINT)) {
+            return Math.max(
+                    1, Math.round((float) side * ReleasedWeights.LONGEST / Math.max(frame.width(), frame.height())));
+        }
         double patch = Math.max(FINEST, Math.sqrt((double) frame.width() * frame.height() / PATCHES));
         return (int) Math.max(1, Math.round(side / patch));
     }

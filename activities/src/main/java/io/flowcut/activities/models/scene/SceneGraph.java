@@ -5,6 +5,7 @@ import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.solo.SoloGraph;
+import io.flowcut.activities.models.trained.ModelDescription;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,7 @@ public final class SceneGraph {
         inside = flat(logits).greater(graph.constant(0));
         group(classes.size(), count);
         graph.metadata(SoloGraph.CLASSES, Json.COMPACT.valueToTree(classes).toString());
+        graph.metadata(ModelDescription.TERMS, ModelDescription.UNRESTRICTED);
     }
 
     /** Adds the logits of the foreground as a last output, (N, 1, rows, columns). */

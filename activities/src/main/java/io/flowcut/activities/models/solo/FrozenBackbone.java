@@ -2,6 +2,8 @@ package io.flowcut.activities.models.solo;
 
 import ai.djl.ndarray.NDManager;
 import com.google.common.primitives.Floats;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.dinov2.Dinov2Network;
 import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
@@ -12,10 +14,12 @@ import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.error.FlowCutException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 
-/** The DINOv2 that a model is built on: the one that ships with FlowCut, or one from the hub. Training does not change it. */
+/** The DINOv2 that a model is built on: the one that ships with FlowCut, that of an earlier model, or one from the hub. Training does not change it. */
 public record FrozenBackbone(ModelCard card, String digest, Exporter exporter) {
 
     /** Adds a network to a graph: normalised images of so many patches to their tokens. */
@@ -25,8 +29,23 @@ public record FrozenBackbone(ModelCard card, String digest, Exporter exporter) {
 
     public static FrozenBackbone shipped() {
         ShippedModel model = ShippedModel.OBJECTNESS;
-        Exporter exporter = (images, rows, columns) -> images.graph().include(model.read(), images);
-        return new FrozenBackbone(model.card(), model.use().sha256(), exporter);
+        return inGraph(model.card().name(), model.use().sha256(), model::read);
+    }
+
+    /** The backbone inside the ONNX file of a model, which some release of FlowCut shipped. */
+    static FrozenBackbone of(String model, byte[] graph) {
+        return inGraph("network.weights: " + model, Sha256.of(graph), () -> graph);
+    }
+
+    /** The shipped backbones of all releases have the same input, patch size and width, and their values keep their names inside a model. */
+    private static FrozenBackbone inGraph(String name, String digest, Supplier<byte[]> file) {
+        return new FrozenBackbone(ShippedModel.OBJECTNESS.card(), digest, (images, rows, columns) -> {
+            try {
+                return images.graph().include(file.get(), "image", "tokens", images);
+            } catch (InvalidProtocolBufferException e) {
+                throw FlowCutException.missingModel(name, "its ONNX file is damaged, or has no backbone", e);
+            }
+        });
     }
 
     /** A DINOv2 that {@code flowcut models add} brought from the hub. */

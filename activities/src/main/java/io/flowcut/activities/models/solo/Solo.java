@@ -40,7 +40,8 @@ public final class Solo implements Trainable {
         NetworkConfig first =
                 earlier.map(model -> model.description().network()).orElse(config.network());
         FrozenBackbone backbone = first.weights().isEmpty()
-                ? FrozenBackbone.shipped()
+                ? earlier.map(model -> FrozenBackbone.of(model.name(), model.graph(runtime.cache(), storage.files())))
+                        .orElseGet(FrozenBackbone::shipped)
                 : FrozenBackbone.of(folder(first.weights(), runtime.cache()), runtime.engines());
         return new SoloLearner(config, clips, backbone, earlier, runtime, storage.scratch());
     }

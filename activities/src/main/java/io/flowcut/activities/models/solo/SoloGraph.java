@@ -8,6 +8,7 @@ import io.flowcut.activities.models.layers.OnnxGraph;
 import io.flowcut.activities.models.layers.OnnxGraph.Value;
 import io.flowcut.activities.models.layers.OnnxSignature;
 import io.flowcut.activities.models.layers.Tensor;
+import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.workflows.config.NetworkConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,14 +50,15 @@ public final class SoloGraph {
         return frames.toFloat().resize(config.height(), config.width()).div(graph.constant(255));
     }
 
-    /** Writes the whole model, with the names of its classes as a JSON list in its metadata. */
+    /** Writes the whole model, with the names of its classes as a JSON list and its terms of use in its metadata. */
     static void write(
             Path file,
             NetworkConfig config,
             FrozenBackbone backbone,
             SoloHead head,
             MaskNms nms,
-            List<String> classes) {
+            List<String> classes,
+            String terms) {
         OnnxGraph graph = new OnnxGraph("flowcut");
         Value images = images(graph, config);
         Value tokens = backbone.export(images, config);
@@ -74,6 +76,7 @@ public final class SoloGraph {
         graph.output(MASKS, masks.reshape(0, count, height, width), BATCH, count, height, width);
         graph.output(CLASSES, found.classes(), BATCH, count, classes.size());
         graph.metadata(CLASSES, Json.COMPACT.valueToTree(classes).toString());
+        graph.metadata(ModelDescription.TERMS, terms);
         graph.write(file);
     }
 

@@ -80,7 +80,7 @@ public final class SoloLearner implements Learner {
     }
 
     private static NetworkConfig onBackboneOf(NetworkConfig built, NetworkConfig other) {
-        return Settings.with(other, Map.of("weights", built.weights(), "open", built.open()));
+        return Settings.with(other, Map.of("weights", built.weights()));
     }
 
     private Network<Graph> loadBackbone() {
@@ -172,6 +172,7 @@ public final class SoloLearner implements Learner {
 
     @Override
     public void export(Path folder, long step) {
+        String terms = earlier.map(model -> model.description().terms()).orElse(ModelDescription.UNRESTRICTED);
         String input = "RGB bytes of any size";
         boolean enlarged = inference.width() != network.width() || inference.height() != network.height();
         new ModelDescription(
@@ -184,6 +185,7 @@ public final class SoloLearner implements Learner {
                         loop.seed(),
                         classes,
                         shippedWeights(),
+                        terms,
                         loop.recipe(),
                         enlarged ? new ModelDescription.Size(network.width(), network.height()) : null)
                 .write(folder);
@@ -193,7 +195,8 @@ public final class SoloLearner implements Learner {
                 backbone,
                 head,
                 new MaskNms(recipe.suppression()),
-                classes);
+                classes,
+                terms);
     }
 
     @Override

@@ -59,10 +59,18 @@ public final class ShippedModel {
 
     /** Copies another file of its folder into one on the disk, and returns the copy. */
     public Path extract(String file, Path into) {
+        return write(into.resolve(file), read(file));
+    }
+
+    public void copyGraph(Path to) {
+        write(to, read());
+    }
+
+    private static Path write(Path file, byte[] content) {
         try {
-            return Files.write(into.resolve(file), read(file));
+            return Files.write(file, content);
         } catch (IOException e) {
-            throw FlowCutException.storage(into.toString(), "cannot be written", e);
+            throw FlowCutException.storage(file, "cannot be written", e);
         }
     }
 

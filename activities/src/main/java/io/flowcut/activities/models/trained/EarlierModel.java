@@ -14,7 +14,6 @@ import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
-import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,8 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A model that FlowCut has trained, as the start of another training.
@@ -34,7 +31,6 @@ import org.slf4j.LoggerFactory;
  * @param digest that of its weights
  */
 public record EarlierModel(String name, ModelDescription description, Map<String, Tensor> weights, String digest) {
-    private static final Logger LOG = LoggerFactory.getLogger(EarlierModel.class);
 
     /** Whether a name is that of a trained model, and not of a backbone. */
     public static boolean exists(String name, ModelCache cache, FileSystem files) {
@@ -77,32 +73,13 @@ public record EarlierModel(String name, ModelDescription description, Map<String
         if (!network.onDinov2() || !network.weights().contains("/")) {
             return config;
         }
-        NetworkConfig sized = describe(Location.of(network.weights()), files)
+        NetworkConfig sized = ModelDescription.find(Location.of(network.weights()), files)
                 .flatMap(EarlierModel::chosenSize)
                 .map(size -> network.sized(
                         given.contains("network.height") ? network.height() : size.height(),
                         given.contains("network.width") ? network.width() : size.width()))
                 .orElse(network);
         return Settings.with(config, Map.of("network", sized));
-    }
-
-    private static Optional<ModelDescription> describe(Location model, FileSystem files) {
-        Location file = model.resolve(ModelDescription.FILE);
-        if (!files.isFile(file)) {
-            return Optional.empty();
-        }
-        try (WorkFolder folder = new WorkFolder()) {
-            files.copy(file, Location.of(folder.path().resolve(ModelDescription.FILE)));
-            return Optional.of(ModelDescription.read(folder.path()));
-        } catch (FlowCutException e) {
-            e.rethrowUnless(ErrorType.MISSING_MODEL);
-            // The worker that trains may be newer and know it, and else refuses it by name.
-            LOG.warn(
-                    "the input size of {} is not known, since this release cannot read its {}",
-                    model,
-                    ModelDescription.FILE);
-            return Optional.empty();
-        }
     }
 
     /** Earlier releases recorded only the enlarged size. One that no setting allows was not chosen. */
@@ -117,6 +94,19 @@ public record EarlierModel(String name, ModelDescription description, Map<String
 
     static Location place(String name, ModelCache cache) {
         return name.contains("/") ? Location.of(name) : Location.of(cache.root().resolve(name));
+    }
+
+    /**
+     * The content of its ONNX file.
+     *
+     * @throws FlowCutException of type MissingModel when it has none
+     */
+    public byte[] graph(ModelCache cache, FileSystem files) {
+        return files.read(place(name, cache).resolve(ModelDescription.GRAPH))
+                .orElseThrow(() -> missingModel(
+                        "network.weights: " + name,
+                        "no " + ModelDescription.GRAPH
+                                + ", which holds its backbone; copy the whole folder that flowcut train wrote"));
     }
 
     /** Gives an array the weights of a name. */

@@ -7,16 +7,24 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.store.ReleasedWeights;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What model.json says of an exported model.
@@ -26,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param look digest of the checkpoint that its patch descriptors came from; empty for a network without them
  * @param classes the names of the classes that it tells apart, in the order of its outputs; none for a Mask2Former
  * @param initialWeights where the shipped weights, or the pretrained ones of a Mask2Former, came from, and what they learned from; empty without any
+ * @param terms says whether weights from FlowCut restrict the use of the model; a fine-tuned model inherits it
  * @param recipe the {@code training.recipe} of a default model; else 0
  * @param chosenSize the input size that the settings gave, where small objects have enlarged that of {@code network}; else null
  */
@@ -41,6 +50,7 @@ public record ModelDescription(
         int seed,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> classes,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String initialWeights,
+        String terms,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int recipe,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Size chosenSize) {
     /** Name of the description in a model folder. */
@@ -52,6 +62,15 @@ public record ModelDescription(
     /** Name of the whole network in the folder of a model that is a graph. */
     public static final String GRAPH = "model.onnx";
 
+    /** Name of the objectness network in the folder of a model that takes patch descriptors. */
+    public static final String OBJECTNESS = "objectness.onnx";
+
+    /** The key of {@link #terms} in the metadata of the ONNX file and of the MLflow model. */
+    public static final String TERMS = "terms";
+
+    public static final String UNRESTRICTED = "No weights from FlowCut restrict the commercial use of this model."
+            + " Its training footage, its labels and any other initial weights have their own terms.";
+
     /** Of a model that is its weights. */
     public static final int FORMAT = 3;
 
@@ -61,12 +80,17 @@ public record ModelDescription(
     /** Of a graph whose masks are a label image. */
     public static final int SCENE_FORMAT = 5;
 
+    private static final Logger LOG = LoggerFactory.getLogger(ModelDescription.class);
+
     /** In pixels. */
     public record Size(int width, int height) {}
 
     public ModelDescription {
         classes = classes == null ? List.of() : List.copyOf(classes);
         initialWeights = initialWeights == null ? "" : initialWeights;
+        if (terms == null) {
+            terms = network != null && ReleasedWeights.arePartOf(network, look) ? ReleasedWeights.TERMS : UNRESTRICTED;
+        }
     }
 
     public ModelDescription(
@@ -78,14 +102,21 @@ public record ModelDescription(
             long step,
             int seed,
             List<String> classes) {
-        this(format, network, clipFrames, input, look, step, seed, classes, "", 0, null);
+        this(format, network, clipFrames, input, look, step, seed, classes, "", UNRESTRICTED, 0, null);
     }
 
     /** The network that gives it its patch descriptors is named as well. */
     public ModelDescription startedFrom(String weights) {
         String all = look.isEmpty() ? weights : (weights + " " + ShippedModel.OBJECTNESS.provenance()).strip();
         return new ModelDescription(
-                format, network, clipFrames, input, look, step, seed, classes, all, recipe, chosenSize);
+                format, network, clipFrames, input, look, step, seed, classes, all, terms, recipe, chosenSize);
+    }
+
+    /** Whether the model takes the patch descriptors of a network that is neither the shipped one nor in its folder. */
+    public boolean lacksObjectness(Path folder) {
+        return !look.isEmpty()
+                && !look.equals(ObjectnessNetwork.SHIPPED)
+                && !DiskFiles.FAST.isFile(Location.of(folder.resolve(OBJECTNESS)));
     }
 
     /**
@@ -100,6 +131,26 @@ public record ModelDescription(
             Json.READABLE.writeValue(file.toFile(), this);
         } catch (IOException e) {
             throw FlowCutException.storage(file, "cannot be written", e);
+        }
+    }
+
+    /** The description in a folder of any file system; empty if there is none that this release can read. */
+    public static Optional<ModelDescription> find(Location folder, FileSystem files) {
+        Location file = folder.resolve(FILE);
+        if (!files.isFile(file)) {
+            return Optional.empty();
+        }
+        try (WorkFolder work = new WorkFolder()) {
+            files.copy(file, Location.of(work.path().resolve(FILE)));
+            return Optional.of(read(work.path()));
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.MISSING_MODEL);
+            // The worker that loads the model may be newer and know it, and else refuses it by name.
+            LOG.warn(
+                    "the input size and the terms of {} are not known, since this release cannot read its {}",
+                    folder,
+                    FILE);
+            return Optional.empty();
         }
     }
 

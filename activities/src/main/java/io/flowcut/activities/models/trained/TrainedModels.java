@@ -145,6 +145,7 @@ public final class TrainedModels {
             String absent = "no " + file + " in " + place + "; expected a model that flowcut train wrote";
             found.add(files.stat(place.resolve(file)).orElseThrow(() -> missing(name, absent)));
         }
+        files.stat(place.resolve(ModelDescription.OBJECTNESS)).ifPresent(found::add);
         return found;
     }
 

@@ -9,7 +9,6 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.scene.SceneGraph;
 import io.flowcut.activities.models.solo.SoloGraph;
 import io.flowcut.activities.models.solo.SoloHead;
-import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.output.OutputFolder;
@@ -22,14 +21,16 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * What MLflow's clients need beside a trained model: the file MLmodel (JSON, which is YAML as well) with flavours and signature, an example
  * of the input, and the Python environment that serves it. A Mask2Former is no ONNX file, so it brings the Python module that runs it.
  *
  * @param classes those of the dataset
+ * @param terms as the model's description states them
  */
-record MlflowModel(NetworkConfig network, RoundResult round, List<String> classes) {
+record MlflowModel(NetworkConfig network, RoundResult round, List<String> classes, Optional<String> terms) {
     private static final String FILE = "MLmodel";
     private static final String EXAMPLE = "input_example.json";
     private static final String REQUIREMENTS = "requirements.txt";
@@ -66,9 +67,6 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
     private void writeLoader(OutputFolder output) {
         URL loader = Resources.getResource(MlflowModel.class, "/mlflow/" + LOADER + ".py");
         output.write("model/" + CODE + "/" + LOADER + ".py", out -> Resources.copy(loader, out));
-        if (network.look()) {
-            output.write("model/objectness.onnx", ShippedModel.OBJECTNESS.read());
-        }
     }
 
     private static void write(OutputFolder output, String name, String text) {
@@ -82,6 +80,7 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
                 .put("description", ModelDescription.FILE)
                 .put("weights", ModelDescription.WEIGHTS)
                 .put("step", round.model().step());
+        terms.ifPresent(text -> model.withObject("metadata").put(ModelDescription.TERMS, text));
         DateTimeFormatter time = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
         model.put("utc_time_created", time.withZone(ZoneOffset.UTC).format(Instant.ofEpochMilli(round.endedMillis())));
         ObjectNode function =
@@ -114,7 +113,7 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
 
     private void describeGraph(ObjectNode model, ArrayNode outputs) {
         model.withObject("flavors").putObject("onnx").put("data", ModelDescription.GRAPH);
-        model.putObject("metadata").set(SoloGraph.CLASSES, Json.COMPACT.valueToTree(classes));
+        model.withObject("metadata").set(SoloGraph.CLASSES, Json.COMPACT.valueToTree(classes));
         int instances = network.ofScene() ? network.queries() : SoloGraph.instances(network);
         tensor(outputs, "float32", ANY, instances).put("name", SoloGraph.SCORES);
         if (network.ofScene()) {

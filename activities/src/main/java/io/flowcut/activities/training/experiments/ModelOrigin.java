@@ -3,6 +3,7 @@ package io.flowcut.activities.training.experiments;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.mlflow.TrackingEvent.LinkedRun;
@@ -19,6 +20,9 @@ import java.util.Optional;
 public final class ModelOrigin {
     /** Says which version of the registry a folder holds. It is written last, so a folder that has it is complete. */
     public static final String VERSION_FILE = "flowcut-registry.json";
+
+    /** The tag of runs and model versions that states the terms of use of their model. */
+    static final String TERMS_TAG = "flowcut.terms";
 
     private static final Map<String, String> TRAINING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut train");
 
@@ -38,7 +42,14 @@ public final class ModelOrigin {
             training = OutputOutbox.lastRun(files, folder.parent(), TRAINING);
         }
         training.ifPresent(run -> events.add(new RunsLinked("model", List.of(run))));
+        terms(files, folder)
+                .filter(terms -> !terms.equals(ModelDescription.UNRESTRICTED))
+                .ifPresent(terms -> events.add(new TagsSet(Map.of(TERMS_TAG, terms))));
         return events;
+    }
+
+    static Optional<String> terms(FileSystem files, Location model) {
+        return ModelDescription.find(model, files).map(ModelDescription::terms);
     }
 
     private static Optional<ModelVersion> versionIn(FileSystem files, Location folder) {

@@ -303,7 +303,7 @@ record TrainingEvents(
     }
 
     /** The best model as a version of the registered one of this name. */
-    ModelRegistered registration(String name) {
+    ModelRegistered registration(String name, Map<String, String> moreTags) {
         RoundResult best = best();
         String description = name + ", round " + best.round() + ". Trained on the dataset "
                 + state().first().name() + " by the Temporal workflow `" + workflow.id()
@@ -320,6 +320,7 @@ record TrainingEvents(
                 best.data().digest(),
                 "flowcut.version",
                 server.version()));
+        tags.putAll(moreTags);
         best.model()
                 .failure(request.training().config().rounds())
                 .ifPresent(why -> tags.put(ModelRegistered.FAILED_CHECK, why));

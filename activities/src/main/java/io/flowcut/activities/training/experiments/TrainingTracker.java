@@ -15,6 +15,7 @@ import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
 import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingEvent.Status;
+import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.mlflow.TrackingException;
 import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.training.RoundResult;
@@ -28,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,9 +140,13 @@ public record TrainingTracker(
     /** Makes the folder of the model one that MLflow loads, whether or not a server ever hears of it. */
     private void writeMlflowModel(TrainingRequest training, TrainingState state, RoundResult best) {
         try (ClipSource clips = backend.clips(state.first().uri(), training.config())) {
-            new MlflowModel(clips.inference(training.config().network()), best, clips.classes())
+            new MlflowModel(clips.inference(training.config().network()), best, clips.classes(), terms(training))
                     .write(new OutputFolder(files, training.output()), clips.clip(0));
         }
+    }
+
+    private Optional<String> terms(TrainingRequest training) {
+        return ModelOrigin.terms(files, Location.of(training.output()).resolve("model"));
     }
 
     /** Adds the files of the output folder, the model among them, and the end of the run. */
@@ -150,7 +156,12 @@ public record TrainingTracker(
         Location folder = Location.of(training.output());
         String key = events.key();
         appendFiles(outbox, key, folder, List.of("config.json", "training.json", "curves", "samples", "model"));
-        training.registerAs().ifPresent(name -> outbox.append(key, events.registration(name)));
+        Map<String, String> terms =
+                terms(training).map(text -> Map.of(ModelOrigin.TERMS_TAG, text)).orElse(Map.of());
+        if (!terms.isEmpty()) {
+            outbox.append(key, new TagsSet(terms));
+        }
+        training.registerAs().ifPresent(name -> outbox.append(key, events.registration(name, terms)));
         // The largest files last: what comes after an artifact waits for it.
         appendFiles(outbox, key, folder, List.of("checkpoints"));
         long end = rounds.get(rounds.size() - 1).endedMillis();

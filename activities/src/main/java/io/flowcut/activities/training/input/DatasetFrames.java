@@ -13,7 +13,6 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.mask2former.PropagatedFeatures;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.objectness.PatchDescriptors;
-import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.Resampler;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
@@ -137,7 +136,7 @@ public final class DatasetFrames implements AutoCloseable {
     private PatchDescriptors ofKeyFrame(DatasetVideo video, int first) {
         StepKey key = StepKey.of("look", VERSION)
                 .input(video.digest())
-                .input(ShippedModel.OBJECTNESS.use().sha256());
+                .input(objectness.orElseThrow().checkpoint());
         Optional<byte[]> known = scratch.read(key.input("frame " + first).hex());
         if (known.isPresent()) {
             ByteBuffer in = ByteBuffer.wrap(known.get());

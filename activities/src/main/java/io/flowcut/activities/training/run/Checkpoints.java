@@ -5,8 +5,11 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
+import io.flowcut.activities.models.objectness.ObjectnessNetwork;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.training.run.StoredFolder.StoredFile;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
@@ -61,10 +64,37 @@ final class Checkpoints {
                 .config(config.network())
                 .config(config.loop())
                 .config(config.augmentation());
-        String digest = weights.map(named::input).orElse(named).hex();
+        StepKey started = weights.map(named::input).orElse(named);
+        String digest = shippedWeights(config.network())
+                .map(started::input)
+                .orElse(started)
+                .hex();
         key = digest + ".checkpoint";
         startKey = digest + ".start";
         last = store.find(key);
+    }
+
+    /** Identifies the shipped networks that the model is built on, if any. A model that is fine-tuned brings its own backbone. */
+    private static Optional<String> shippedWeights(NetworkConfig network) {
+        if (network.onDinov2() && network.weights().isEmpty()) {
+            return Optional.of(ShippedModel.OBJECTNESS.use().sha256()
+                    + ShippedModel.INSTANCES.use().sha256());
+        }
+        return Optional.of(ObjectnessNetwork.SHIPPED).filter(any -> network.look());
+    }
+
+    /**
+     * Refuses a checkpoint that is not the last one of these data, settings and weights, as after an upgrade that changes the shipped networks.
+     *
+     * @throws FlowCutException of type LostArtifact, after which the training run starts again
+     */
+    void requireOwn(ArtifactRef checkpoint) {
+        if (!last.map(ArtifactRef::sha256).equals(Optional.of(checkpoint.sha256()))) {
+            throw FlowCutException.lost(
+                    checkpoint.uri(),
+                    "this checkpoint is gone, or was trained from other initial weights or on another backbone",
+                    null);
+        }
     }
 
     /** The last checkpoint; one that is damaged or has lost a file counts as none. */

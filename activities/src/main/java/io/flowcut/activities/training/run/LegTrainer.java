@@ -117,6 +117,9 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         // An attempt before this one may have come further.
         Optional<RoundState> further =
                 checkpoints.latest().filter(one -> one.step() > request.from().step());
+        if (further.isEmpty()) {
+            request.from().checkpoint().ifPresent(checkpoints::requireOwn);
+        }
         long start = System.nanoTime();
         WallClock clock = new WallClock();
         try (ClipSource clips =

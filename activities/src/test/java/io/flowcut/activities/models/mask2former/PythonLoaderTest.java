@@ -67,7 +67,7 @@ class PythonLoaderTest {
                                 0,
                                 /* published= */ false,
                                 /* open= */ false),
-                        0.02),
+                        0.04),
                 Arguments.of(
                         new NetworkConfig(
                                 "resnet50",

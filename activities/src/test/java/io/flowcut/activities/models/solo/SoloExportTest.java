@@ -133,7 +133,8 @@ class SoloExportTest {
                     backbone,
                     head,
                     new MaskNms(SoloRecipe.CURRENT.suppression()),
-                    List.of("cat"));
+                    List.of("cat"),
+                    "");
         }
         SoloGraph.writeBackbone(folder.resolve("backbone.onnx"), config, backbone);
 

@@ -111,7 +111,7 @@ class Tf32MasksTest {
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             head.start(manager, 5);
             WeightsFile.load(ShippedModel.INSTANCES.extract(ModelDescription.WEIGHTS, folder), head.arrays());
-            SoloGraph.write(file, SIZES, backbone, head, NMS, List.of("player"));
+            SoloGraph.write(file, SIZES, backbone, head, NMS, List.of("player"), "");
         }
         return file;
     }

@@ -2,6 +2,7 @@ package io.flowcut.activities.propose.foreground;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.math.PairedStatsAccumulator;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.layers.Tensor;
@@ -57,7 +58,7 @@ class ObjectnessNetworkTest {
         return new RgbImage(width, 14 * ROWS, pixels);
     }
 
-    /** The golden features are those of Hugging Face's Dinov2Model, facebook/dinov2-small, of every seventh patch. */
+    /** The golden features are those of Hugging Face's Dinov2Model, facebook/dinov2-small, of every seventh patch after the seventh block, each with mean 0 and variance 1. */
     @Test
     void featuresAreThoseOfDinov2AsFarAsQuantisationAllows() throws Exception {
         float[] expected = NpyArray.read(
@@ -71,19 +72,22 @@ class ObjectnessNetworkTest {
             features = Runtimes.run(network, List.of(image)).values();
         }
         int width = card.dimension();
+        int patches = expected.length / width;
         double product = 0;
         double squares = 0;
         double expectedSquares = 0;
-        for (int i = 0; i < expected.length; i++) {
-            int row = i / width / 6 * 7;
-            int column = i / width % 6 * 7;
-            float feature = features[(row * COLUMNS + column) * width + i % width];
-            product += feature * expected[i];
-            squares += feature * feature;
-            expectedSquares += expected[i] * expected[i];
+        for (int channel = 0; channel < width; channel++) {
+            PairedStatsAccumulator both = new PairedStatsAccumulator();
+            for (int patch = 0; patch < patches; patch++) {
+                int place = patch / 6 * 7 * COLUMNS + patch % 6 * 7;
+                both.add(features[place * width + channel], expected[patch * width + channel]);
+            }
+            // The network subtracts the mean token of its training footage, so only deviations can be compared.
+            product += both.populationCovariance();
+            squares += both.xStats().populationVariance();
+            expectedSquares += both.yStats().populationVariance();
         }
-        // The checkpoint has 0.91; 8-bit matrix products cost another 0.02.
-        assertThat(product / Math.sqrt(squares * expectedSquares)).isGreaterThan(0.88);
+        assertThat(product / Math.sqrt(squares * expectedSquares)).isGreaterThan(0.95);
     }
 
     @Test
@@ -106,10 +110,12 @@ class ObjectnessNetworkTest {
     }
 
     @Test
-    void aModelThatAnEarlierReleaseTrainedIsStillAccepted(@TempDir Path folder) throws IOException {
-        ModelDescription released =
-                ModelDescription.read(TestData.unpackRelease("d3953f2", folder).resolve("model"));
-        assertThat(released.look()).isEqualTo(ObjectnessNetwork.checkpoint());
+    void aModelOnTheDescriptorsOfAnEarlierReleaseHasThatReleasesTerms(@TempDir Path folder) throws IOException {
+        Path model = TestData.unpackRelease("d3953f2", folder).resolve("model");
+        ModelDescription released = ModelDescription.read(model);
+
+        assertThat(released.terms()).contains("CC BY-NC 4.0");
+        assertThat(released.lacksObjectness(model)).isTrue();
     }
 
     @Test

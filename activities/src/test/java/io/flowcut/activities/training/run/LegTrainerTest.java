@@ -131,6 +131,19 @@ class LegTrainerTest {
     }
 
     @Test
+    void aCheckpointOfOtherInitialWeightsIsNotContinuedEvenBesideOneOfThePresentWeights() {
+        RoundState before =
+                trainer(ENDLESS).run(leg(prepared(30), 30, 20), heartbeat -> {}).state();
+        backend.weights = () -> Optional.of("w".repeat(64));
+        trainer(ENDLESS).run(leg(prepared(30), 30, 10), heartbeat -> {});
+
+        assertThatThrownBy(() -> trainer(ENDLESS).run(leg(before, 30, 30), heartbeat -> {}))
+                .isInstanceOfSatisfying(
+                        FlowCutException.class, e -> assertThat(e.type()).isEqualTo(ErrorType.LOST_ARTIFACT))
+                .hasMessageContaining("other initial weights");
+    }
+
+    @Test
     void theCurveTellsHowLongAllLegsHaveWaitedForData() {
         backend.realClips = Optional.of(() -> {
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
