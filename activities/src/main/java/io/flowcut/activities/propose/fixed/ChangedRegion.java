@@ -5,6 +5,7 @@ import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.track.Blob;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Finds the bodies in one connected region of change. All levels are relative to its own peak, and all work stays in its box. */
@@ -120,13 +121,26 @@ final class ChangedRegion {
     /** The sum of the steps of an image across the outline of a mask, which covers a box in it. */
     private static double steps(PlanarImage image, Plane mask, Box around) {
         int width = image.size().width();
-        double sum = 0;
+        long sum = 0;
         for (int y = 1; y < mask.height() - 2; y++) {
-            for (int x = 1, i = y * mask.width() + 1; x < mask.width() - 2; x++, i++) {
-                int pixel = (around.top() + y) * width + around.left() + x;
-                sum += mask.has(i) == mask.has(i + 1) ? 0 : step(image, pixel - 1, pixel + 2);
-                sum += mask.has(i) == mask.has(i + mask.width()) ? 0 : step(image, pixel - width, pixel + 2 * width);
+            int row = y * mask.width();
+            int inImage = (around.top() + y) * width + around.left();
+            sum += steps(image, mask, row, 1, inImage, 1) + steps(image, mask, row, mask.width(), inImage, width);
+        }
+        return (double) sum;
+    }
+
+    /** The steps between the pixels of one row and their neighbours, which are {@code next} further on in the mask, and {@code stride} in the image. */
+    private static int steps(PlanarImage image, Plane mask, int row, int next, int inImage, int stride) {
+        int sum = 0;
+        int end = row + mask.width() - 2;
+        for (int i = row + 1; i < end; i++) {
+            int change = Arrays.mismatch(mask.values(), i, end, mask.values(), i + next, end + next);
+            if (change < 0) {
+                break;
             }
+            i += change;
+            sum += step(image, inImage + i - row - stride, inImage + i - row + 2 * stride);
         }
         return sum;
     }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.propose.fixed;
 
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.image.Plane;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,15 +44,15 @@ record Levels(double contrast, Grid noise, int smoothing, double least) {
         FrameSize size = background.size();
         List<Grid> noises = new ArrayList<>();
         double[] peaks = new double[sample.frames().size()];
+        PlanarImage smooth = background.map(Plane::smoothed);
         for (int t = 0; t < peaks.length; t++) {
             PlanarImage frame = sample.frames().get(t);
-            peaks[t] = frame.smoothDifference(background).largest();
+            peaks[t] = frame.map(Plane::smoothed).difference(smooth).largest();
             Difference difference = Difference.of(frame, background, smoothing);
             noises.add(Grid.of(size.width(), size.height(), pixels -> {
-                double[] values = Arrays.stream(pixels)
-                        .mapToDouble(difference::at)
-                        .sorted()
-                        .toArray();
+                double[] values = new double[pixels.length];
+                Arrays.setAll(values, i -> difference.at(pixels[i]));
+                Arrays.sort(values);
                 return values[(int) (QUANTILE * values.length)] / NORMAL_QUANTILE;
             }));
         }

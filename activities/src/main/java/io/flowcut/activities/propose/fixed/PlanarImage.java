@@ -19,7 +19,6 @@ import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.bytedeco.opencv.global.opencv_core;
-import org.bytedeco.opencv.global.opencv_imgproc;
 import org.bytedeco.opencv.opencv_core.Mat;
 
 /** An image as its red, green and blue planes, or as one plane if it is grey. */
@@ -33,13 +32,11 @@ record PlanarImage(List<Plane> planes) {
     static PlanarImage of(RgbImage image, FrameSize size, boolean grey) {
         loadOpenCv();
         List<Plane> planes = new ArrayList<>();
-        try (Mat colours = PlaneFilter.mat(image.pixels(), image.width(), image.height(), CHANNELS)) {
+        try (Mat colours = PlaneFilter.picture(image, size.width(), size.height());
+                Mat plane = new Mat()) {
             for (int channel : grey ? List.of(1) : List.of(0, 1, 2)) {
-                try (Mat plane = new Mat()) {
-                    opencv_core.extractChannel(colours, plane, channel);
-                    planes.add(Plane.of(
-                            PlaneFilter.resize(plane, size.width(), size.height(), opencv_imgproc.INTER_AREA)));
-                }
+                opencv_core.extractChannel(colours, plane, channel);
+                planes.add(Plane.of(plane));
             }
         }
         return new PlanarImage(planes);

@@ -3,6 +3,7 @@ package io.flowcut.activities.propose.fixed;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.workflows.video.Box;
+import java.util.Arrays;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.bytedeco.opencv.global.opencv_imgproc;
@@ -10,27 +11,53 @@ import org.bytedeco.opencv.opencv_core.Mat;
 
 /** The 8-connected regions of a mask, numbered from 1. */
 final class Regions {
-    private static final int STATS = 5;
-
     private final int width;
     private final int[] labels;
-    private final int[] stats;
+    private final int[] areas;
+    private final int[] lefts;
+    private final int[] tops;
+    private final int[] rights;
+    private final int[] bottoms;
 
     Regions(Plane mask) {
         width = mask.width();
         try (Mat in = mask.mat();
-                Mat numbers = new Mat();
-                Mat boxes = new Mat();
-                Mat centres = new Mat()) {
-            opencv_imgproc.connectedComponentsWithStats(in, numbers, boxes, centres);
+                Mat numbers = new Mat()) {
+            areas = new int[opencv_imgproc.connectedComponents(in, numbers)];
             labels = PlaneFilter.ints(numbers);
-            stats = PlaneFilter.ints(boxes);
+        }
+        lefts = new int[end()];
+        tops = new int[end()];
+        rights = new int[end()];
+        bottoms = new int[end()];
+        for (int y = 0; y < mask.height(); y++) {
+            measureRow(y);
+        }
+    }
+
+    /** Adds each run of a row to its region. OpenCV's statistics visit every pixel, which takes several times as long as the labelling. */
+    private void measureRow(int y) {
+        int row = y * width;
+        int left = 0;
+        while (left < width) {
+            int change = Arrays.mismatch(labels, row + left, row + width - 1, labels, row + left + 1, row + width);
+            int right = change < 0 ? width : left + change + 1;
+            int region = labels[row + left];
+            if (areas[region] == 0) {
+                lefts[region] = left;
+                tops[region] = y;
+            }
+            lefts[region] = Math.min(lefts[region], left);
+            rights[region] = Math.max(rights[region], right);
+            bottoms[region] = y + 1;
+            areas[region] += right - left;
+            left = right;
         }
     }
 
     /** The number after the last one. */
     int end() {
-        return stats.length / STATS;
+        return areas.length;
     }
 
     /** The region of a pixel; 0 outside the mask. */
@@ -39,12 +66,11 @@ final class Regions {
     }
 
     Box box(int region) {
-        int at = STATS * region;
-        return new Box(stats[at], stats[at + 1], stats[at + 2], stats[at + 3]);
+        return Box.between(lefts[region], tops[region], rights[region], bottoms[region]);
     }
 
     int area(int region) {
-        return stats[STATS * region + 4];
+        return areas[region];
     }
 
     /** The mask of the regions, by their numbers, that pass a test; 0 stands for what lies outside them all. */

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** Finds the objects that lie in the median of a sample, because they never leave their place. */
@@ -72,20 +73,14 @@ final class RestingObjects {
         Plane least = dark.smoothed();
         Plane edges = usual.edges(2);
         int calm = activity.quantile(0.5);
-        int bias = usual.difference(least).quantile(0.5);
-        Plane stirs = usual.where(i -> usual.at(i) - least.at(i) > Math.max(bias + 2, RECEDING * edges.at(i)));
+        int leastChange = usual.difference(least).quantile(0.5) + 2;
+        IntPredicate stirs = i -> usual.at(i) - least.at(i) > Math.max(leastChange, RECEDING * edges.at(i));
         Plane solid = usual.opened(2);
-        Plane inner = solid.eroded(1);
-        int[] slopes = IntStream.range(0, usual.values().length)
-                .filter(i -> (solid.at(i) - 1) / STEP > (inner.at(i) - 1) / STEP)
-                .toArray();
+        List<int[]> outlines = outlines(solid);
         List<Island> candidates = new ArrayList<>();
         for (int level = STEP; level < 255; level += STEP) {
-            int threshold = level;
-            int[] outline = Arrays.stream(slopes)
-                    .filter(i -> solid.at(i) > threshold && inner.at(i) <= threshold)
-                    .toArray();
-            if (Arrays.stream(outline).filter(stirs::has).count() < FEWEST_PIXELS / 2) {
+            int[] outline = outlines.get(level / STEP);
+            if (Arrays.stream(outline).filter(stirs).limit(FEWEST_PIXELS / 2).count() < FEWEST_PIXELS / 2) {
                 continue;
             }
             Regions regions = new Regions(solid.above(level));
@@ -93,9 +88,10 @@ final class RestingObjects {
             double[] stirring = new double[regions.end()];
             double[] height = new double[regions.end()];
             for (int pixel : outline) {
-                length[regions.at(pixel)]++;
-                stirring[regions.at(pixel)] += stirs.at(pixel);
-                height[regions.at(pixel)] += edges.at(pixel);
+                int region = regions.at(pixel);
+                length[region]++;
+                stirring[region] += stirs.test(pixel) ? 1 : 0;
+                height[region] += edges.at(pixel);
             }
             for (int region = 1; region < regions.end(); region++) {
                 int area = regions.area(region);
@@ -121,6 +117,19 @@ final class RestingObjects {
             }
         }
         return candidates;
+    }
+
+    /** For each multiple of {@link #STEP}, the pixels that are above this level and have a neighbour that is not. */
+    private static List<int[]> outlines(Plane image) {
+        Plane lowest = image.eroded(1);
+        IntStream.Builder[] outlines = new IntStream.Builder[256 / STEP];
+        Arrays.setAll(outlines, any -> IntStream.builder());
+        for (int i = 0; i < image.values().length; i++) {
+            for (int step = (lowest.at(i) + STEP - 1) / STEP; step * STEP < image.at(i); step++) {
+                outlines[step].add(i);
+            }
+        }
+        return Arrays.stream(outlines).map(pixels -> pixels.build().toArray()).toList();
     }
 
     /** The change that is not noise. Independent changes add up by their squares. */

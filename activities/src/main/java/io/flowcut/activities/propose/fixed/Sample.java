@@ -126,8 +126,10 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
         try (Mat sums =
                 Plane.empty(median.size().width(), median.size().height()).mat()) {
             sums.convertTo(sums, opencv_core.CV_32F);
+            PlanarImage smooth = median.map(Plane::smoothed);
             for (PlanarImage frame : frames) {
-                try (Mat difference = frame.smoothDifference(median).mat()) {
+                try (Mat difference =
+                        frame.map(Plane::smoothed).difference(smooth).mat()) {
                     opencv_imgproc.accumulate(difference, sums);
                 }
             }

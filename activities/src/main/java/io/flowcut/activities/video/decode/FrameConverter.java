@@ -173,12 +173,13 @@ public final class FrameConverter implements AutoCloseable {
         int height = size.height();
         scale(prepare(frame, size, avutil.AV_PIX_FMT_YUV420P, swscale.SWS_AREA), frame, width, height, 3);
         byte[] levels = new byte[width * height * 3 / 2];
+        ByteBuffer scaled = row(0).asByteBuffer();
         for (int y = 0; y < height; y++) {
-            row(y).get(levels, width * y, width);
+            scaled.get(stride * y, levels, width * y, width);
         }
         for (int y = 0; y < height / 2; y++) {
-            row(height + 1 + y).get(levels, width * (height + y), width / 2);
-            row(2 * (height + 1) + y).get(levels, width * (height + y) + width / 2, width / 2);
+            scaled.get(stride * (height + 1 + y), levels, width * (height + y), width / 2);
+            scaled.get(stride * (2 * (height + 1) + y), levels, width * (height + y) + width / 2, width / 2);
         }
         return levels;
     }
