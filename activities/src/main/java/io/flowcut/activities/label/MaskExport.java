@@ -1,10 +1,12 @@
 package io.flowcut.activities.label;
 
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.objects.LabelMap;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.objects.MaskSpill;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.LayeredMasks;
 import io.flowcut.activities.output.OutputFolder;
@@ -14,13 +16,14 @@ import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The masks of a video as one palette PNG a labelled frame, {@code masks/VIDEO/FRAME.png}: the index of a pixel is the id of
@@ -80,17 +83,16 @@ public record MaskExport(ArtifactStore store, FrameNames names) {
         String folder = folder(video) + "/";
         LabelledFrames labelled = video.info().labelled();
         StepProgress written = progress.counting("masks written", labelled.count());
-        LastImage last = new LastImage();
-        Map<String, byte[]> batch = new LinkedHashMap<>();
+        Map<String, List<Map.Entry<Integer, Rle>>> batch = new LinkedHashMap<>();
         int images = 0;
         for (int i = 0; i < labelled.count(); i++) {
             int frame = labelled.frame(i);
             if (wanted.test(frame)) {
-                batch.put(folder + frameNames.get(frame) + ".png", last.encode(masks.paint(frame)));
+                batch.put(folder + frameNames.get(frame) + ".png", masks.masks(frame));
                 images++;
             }
             if (batch.size() == BATCH || i + 1 == labelled.count()) {
-                output.writeAll(batch);
+                output.writeAll(encode(batch, masks, video.info()));
                 batch.clear();
             }
             written.finished(i + 1);
@@ -98,20 +100,15 @@ public record MaskExport(ArtifactStore store, FrameNames names) {
         return images;
     }
 
-    /** Most frames of an idle camera have the labels of the one before. */
-    private static final class LastImage {
-        private byte[] labels = new byte[0];
-        private byte @Nullable [] high;
-        private byte[] file = new byte[0];
-
-        byte[] encode(LabelMap map) {
-            if (!Arrays.equals(map.labels(), labels) || !Arrays.equals(map.high(), high)) {
-                labels = map.labels().clone();
-                high = map.high() == null ? null : map.high().clone();
-                file = PalettePng.encode(map);
-            }
-            return file;
-        }
+    /** Encodes images on all cores. Most frames of an idle camera have the same masks, which are encoded once. */
+    private static Map<String, byte[]> encode(
+            Map<String, List<Map.Entry<Integer, Rle>>> batch, LayeredMasks layers, VideoInfo video) {
+        Map<List<Map.Entry<Integer, Rle>>, byte[]> files = new ConcurrentHashMap<>();
+        Parallel.onAllCores(
+                Set.copyOf(batch.values()),
+                2L * video.width() * video.height(),
+                masks -> files.put(masks, PalettePng.encode(layers.paintCopy(masks))));
+        return new LinkedHashMap<>(Maps.transformValues(batch, masks -> Objects.requireNonNull(files.get(masks))));
     }
 
     /** Deletes what lies among the masks of a video and is none of them, such as the last frames of a longer video of its id. */

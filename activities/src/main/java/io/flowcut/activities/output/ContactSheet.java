@@ -1,6 +1,8 @@
 package io.flowcut.activities.output;
 
+import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.image.ImageEncoder;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.workflows.video.Box;
 import java.awt.Color;
 import java.awt.Graphics2D;
@@ -74,13 +76,17 @@ public final class ContactSheet {
         int rows = Math.max(1, (cells.size() + columns - 1) / columns);
         int across = cellWidth + GAP;
         int down = cellHeight + CAPTION + GAP;
-        BufferedImage sheet = new BufferedImage(columns * across + GAP, rows * down + GAP, BufferedImage.TYPE_INT_RGB);
+        BufferedImage sheet =
+                new BufferedImage(columns * across + GAP, rows * down + GAP, BufferedImage.TYPE_3BYTE_BGR);
         Graphics2D graphics = begin(sheet);
         for (int i = 0; i < cells.size(); i++) {
             graphics.drawImage(cells.get(i), GAP + i % columns * across, GAP + i / columns * down, null);
         }
         graphics.dispose();
-        return ImageEncoder.png(sheet);
+        // The raster returns red, green and blue in this order. OpenCV encodes them several times as fast as the JDK.
+        byte[] pixels = (byte[]) sheet.getRaster().getDataElements(0, 0, sheet.getWidth(), sheet.getHeight(), null);
+        NativeLibraries.load();
+        return ImageEncoder.png(new RgbImage(sheet.getWidth(), sheet.getHeight(), pixels));
     }
 
     private static Graphics2D begin(BufferedImage image) {

@@ -2,7 +2,6 @@ package io.flowcut.activities.output;
 
 import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.MasksByFrame;
-import io.flowcut.activities.objects.MasksByFrame.Seen;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import java.util.ArrayList;
@@ -21,9 +20,9 @@ public final class LayeredMasks {
     /** The highest label of an object. */
     public static final int MAX_LABEL = LabelMap.DEEP_VOID - 1;
 
-    private static final Comparator<Seen<Layer>> BACK_TO_FRONT = Comparator.comparingLong(
-                    (Seen<Layer> seen) -> seen.pixels().area())
-            .thenComparing(seen -> seen.track().label())
+    private static final Comparator<Map.Entry<Integer, Rle>> BACK_TO_FRONT = Comparator.comparingLong(
+                    (Map.Entry<Integer, Rle> mask) -> mask.getValue().area())
+            .thenComparing(Map.Entry::getKey)
             .reversed();
 
     private final int width;
@@ -75,7 +74,8 @@ public final class LayeredMasks {
                         && Arrays.equals(high, other.high));
     }
 
-    private List<Map.Entry<Integer, Rle>> masks(int frame) {
+    /** The masks of a frame with their labels. Equal lists give equal label maps. */
+    public List<Map.Entry<Integer, Rle>> masks(int frame) {
         return frames.at(frame).stream()
                 .map(seen -> Map.entry(seen.track().label(), seen.pixels()))
                 .toList();
@@ -88,20 +88,31 @@ public final class LayeredMasks {
 
     /** The same, with those of some pixels void that no object has. */
     public LabelMap paint(int frame, @Nullable Rle unseen) {
-        List<Seen<Layer>> seen = frames.at(frame).stream().sorted(BACK_TO_FRONT).toList();
-        paint(seen, unseen, labels, 0);
-        if (high != null) {
-            paint(seen, unseen, high, Byte.SIZE);
-        }
-        return new LabelMap(width, height, labels, high);
+        return paint(masks(frame), unseen, labels, high);
     }
 
-    private static void paint(List<Seen<Layer>> backToFront, @Nullable Rle unseen, byte[] plane, int shift) {
+    /** The labels of a frame's {@link #masks} in arrays of their own. Any thread may call this. */
+    public LabelMap paintCopy(List<Map.Entry<Integer, Rle>> masks) {
+        return paint(masks, null, new byte[labels.length], high == null ? null : new byte[labels.length]);
+    }
+
+    private LabelMap paint(
+            List<Map.Entry<Integer, Rle>> masks, @Nullable Rle unseen, byte[] lowBytes, byte @Nullable [] highBytes) {
+        List<Map.Entry<Integer, Rle>> sorted =
+                masks.stream().sorted(BACK_TO_FRONT).toList();
+        paint(sorted, unseen, lowBytes, 0);
+        if (highBytes != null) {
+            paint(sorted, unseen, highBytes, Byte.SIZE);
+        }
+        return new LabelMap(width, height, lowBytes, highBytes);
+    }
+
+    private static void paint(
+            List<Map.Entry<Integer, Rle>> backToFront, @Nullable Rle unseen, byte[] plane, int shift) {
         Arrays.fill(plane, (byte) 0);
         if (unseen != null) {
             unseen.paint(plane, (byte) LabelMap.VOID);
         }
-        backToFront.forEach(
-                seen -> seen.pixels().paint(plane, (byte) (seen.track().label() >> shift)));
+        backToFront.forEach(mask -> mask.getValue().paint(plane, (byte) (mask.getKey() >> shift)));
     }
 }

@@ -44,6 +44,11 @@ public final class Parallel {
         forEach(Runtime.getRuntime().availableProcessors(), items, action);
     }
 
+    /** Like {@link #onAllCores(Collection, Consumer)}, on fewer cores where each call holds many bytes in memory. */
+    public static <T> void onAllCores(Collection<T> items, long bytes, Consumer<T> action) {
+        forEach(Math.min(Runtime.getRuntime().availableProcessors(), filesInMemory(bytes)), items, action);
+    }
+
     /** Returns when all is done; the first failure ends it. */
     static <T> void forEach(int threads, Collection<T> items, Consumer<T> action) {
         ExecutorService pool = Executors.newFixedThreadPool(threads);
