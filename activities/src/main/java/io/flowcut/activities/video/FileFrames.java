@@ -30,6 +30,9 @@ final class FileFrames implements FrameSource {
     /** Each thread of a decoder holds frames of its own, and more than these gain little. */
     private static final int MOST_THREADS = 8;
 
+    /** After a seek, each further thread decodes a frame that nobody reads. */
+    private static final int SAMPLING_THREADS = 2;
+
     /** Of large files that have been copied since they were probed. */
     private static final Cache<FileSystem.Entry, String> DIGESTS =
             Caffeine.newBuilder().maximumSize(10_000).executor(Runnable::run).build();
@@ -133,8 +136,7 @@ final class FileFrames implements FrameSource {
 
     @Override
     public Supplier<RgbImage> readDeferred(int wanted) {
-        // With several threads, a decoder conceals damage in another way.
-        threads = damaged ? 1 : Math.min(MOST_THREADS, Runtime.getRuntime().availableProcessors());
+        useThreads(MOST_THREADS);
         passThrough();
         DecodedFrame frame = decode(wanted);
         return () -> {
@@ -178,6 +180,16 @@ final class FileFrames implements FrameSource {
     @Override
     public void passThrough() {
         pattern.announcePass();
+    }
+
+    @Override
+    public void decodeInParallel() {
+        useThreads(SAMPLING_THREADS);
+    }
+
+    private void useThreads(int most) {
+        // With several threads, a decoder conceals damage in another way.
+        threads = damaged ? 1 : Math.min(most, Runtime.getRuntime().availableProcessors());
     }
 
     @Override

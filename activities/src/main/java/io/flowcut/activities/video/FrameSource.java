@@ -38,6 +38,12 @@ public interface FrameSource extends AutoCloseable {
     /** Says that no other reader will want the same frames soon, so that none are kept. */
     default void passThrough() {}
 
+    /**
+     * Lets decoders that are opened from now on use several cores, for a reader that decodes many frames for each one that it reads. It is only for a video
+     * whose probe has decoded every frame, since threads change how unknown damage is concealed.
+     */
+    default void decodeInParallel() {}
+
     /** Name of a frame, for mask files: the input's file name without its ending, or the index with five digits. */
     default String name(int index) {
         return numbered(index);

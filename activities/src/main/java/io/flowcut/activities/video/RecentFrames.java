@@ -47,6 +47,11 @@ public final class RecentFrames {
             }
 
             @Override
+            public void decodeInParallel() {
+                source().decodeInParallel();
+            }
+
+            @Override
             public RgbImage read(int index) {
                 if (passing) {
                     return passed().read(index);

@@ -91,6 +91,11 @@ public final class ViewFrames implements FrameSource {
     }
 
     @Override
+    public void decodeInParallel() {
+        whole.decodeInParallel();
+    }
+
+    @Override
     public void close() {
         whole.close();
     }
