@@ -142,7 +142,7 @@ public record CvatImport(Path path, CvatFile file, Set<Option> options) {
                 && !sure
                 && !(task.exported() && known.agreement(task).orElse(0) >= SAME_VIDEO)) {
             String cause = "has none of the polygons that export writes of " + video.videoId() + " today";
-            throw badInput(path, cause + "; if it belongs there all the same, say --video " + video.videoId());
+            throw badInput(path, cause + "; if it does belong to that video, pass --video " + video.videoId());
         }
         CvatMerge.Merged merged = has(Option.OVERWRITE)
                 ? new CvatMerge.Merged(changes.matches(), new TreeSet<>(), 0, 0)

@@ -212,7 +212,7 @@ public final class PalettePng {
     private static void check(byte[] bytes, String source) {
         ByteBuffer png = ByteBuffer.wrap(bytes);
         if (png.limit() < HEADER || png.getLong(0) != SIGNATURE || png.getInt(12) != IHDR) {
-            throw badInput(source, "not a readable PNG: it begins otherwise");
+            throw badInput(source, "not a readable PNG: it has no PNG signature");
         }
         long packed = 0;
         int type = 0;

@@ -109,7 +109,7 @@ public final class FakeTraining implements TrainingBackend {
     @Override
     public TrainingSession session(TrainingConfig config, ClipSource clips) {
         if (config.loop().batch() > largestBatch) {
-            throw new FlowCutException(ErrorType.OUT_OF_MEMORY, "memory does not suffice");
+            throw new FlowCutException(ErrorType.OUT_OF_MEMORY, "not enough memory");
         }
         return new Session(config, clips);
     }

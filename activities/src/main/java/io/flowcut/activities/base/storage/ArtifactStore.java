@@ -257,7 +257,7 @@ public class ArtifactStore implements RecordStore {
         listener.count(Quantity.CORRUPTED, 1);
         InputStream again = files.open(place).orElseGet(InputStream::nullInputStream);
         if (DiskFiles.consume(place, again, new Sha256()::stream).hex().equals(ref.sha256())) {
-            return FlowCutException.storage(place, "damaged on its way", null);
+            return FlowCutException.storage(place, "damaged in transit", null);
         }
         delete(ref);
         return FlowCutException.lost(

@@ -70,7 +70,7 @@ public final class DiskFiles implements FileSystem {
         Path path = path(place);
         Optional<Entry> found = attributes(place, path).map(attributes -> entry(path, attributes));
         if (found.isEmpty() && Files.isSymbolicLink(path)) {
-            throw FlowCutException.badInput(place, "a link that leads nowhere");
+            throw FlowCutException.badInput(place, "a broken symbolic link");
         }
         return found;
     }

@@ -263,7 +263,7 @@ public final class MotEvaluator {
     private IntUnaryOperator places(String video, Sequence truth, Sequence found, FirstFrames first) {
         if (truth.text() && !found.text() && truth.last() + first.shift() > found.last()) {
             pairing.note(
-                    "the ground truth goes on after the last predicted frame, and those objects count as missed",
+                    "the ground truth continues after the last predicted frame, and those objects count as missed",
                     video);
         }
         if (truth.text() || found.text()) {

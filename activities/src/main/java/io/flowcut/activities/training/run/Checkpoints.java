@@ -167,7 +167,7 @@ final class Checkpoints {
     /** @throws StepStoppedException when another process has replaced the last checkpoint, and deleted its files */
     void requireLast() {
         if (!store.find(key).map(ArtifactRef::sha256).equals(last.map(ArtifactRef::sha256))) {
-            String cause = "another process trains this model: it goes on from there";
+            String cause = "another process is training this model and continues from there";
             throw new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, cause);
         }
     }
@@ -209,7 +209,7 @@ final class Checkpoints {
                 parts(read(store, other)).forEach(part -> needed.add(part.sha256()));
             } catch (FlowCutException e) {
                 e.rethrowUnless(ErrorType.LOST_ARTIFACT);
-                log.debug("another training has just replaced its checkpoint, or lost it: {}", e.getMessage());
+                log.debug("another training run has just replaced its checkpoint, or lost it: {}", e.getMessage());
             }
         });
         return needed;

@@ -90,7 +90,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                 }
                 fitted = withSmallerBatch(fitted);
                 LOG.warn(
-                        "{}; going on from the last checkpoint with training.batch={} and training.accumulation={}",
+                        "{}; resuming from the last checkpoint with training.batch={} and training.accumulation={}",
                         e.getMessage(),
                         fitted.loop().batch(),
                         fitted.loop().accumulation());

@@ -135,7 +135,7 @@ public final class DjlTrainingSession implements TrainingSession {
         } catch (RuntimeException e) {
             if (EngineFailures.isOutOfMemory(e)) {
                 throw new FlowCutException(
-                        ErrorType.OUT_OF_MEMORY, "memory does not suffice for training.batch: " + loop.batch(), e);
+                        ErrorType.OUT_OF_MEMORY, "not enough memory for training.batch: " + loop.batch(), e);
             }
             if (EngineFailures.passing(e).isPresent()) {
                 throw new FlowCutException(ErrorType.DEVICE, "step " + (step + 1) + ": " + EngineFailures.reason(e), e);

@@ -250,7 +250,7 @@ class FileSystemTest {
                     .isInstanceOf(FlowCutException.class)
                     .isNotInstanceOf(HostFault.class);
         }
-        assertThatThrownBy(() -> files.stat(Location.of(loop))).hasMessageEndingWith("a link that leads nowhere");
+        assertThatThrownBy(() -> files.stat(Location.of(loop))).hasMessageEndingWith("a broken symbolic link");
     }
 
     @ParameterizedTest

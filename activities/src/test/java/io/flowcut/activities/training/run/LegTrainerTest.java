@@ -324,7 +324,7 @@ class LegTrainerTest {
                 trainer(ENDLESS).run(leg(prepared(40), 40, 20), heartbeat -> {}).state();
         backend.largestBatch = 0;
         assertThatThrownBy(() -> trainer(ENDLESS).run(leg(half, 40, 40), heartbeat -> {}))
-                .hasMessage("memory does not suffice");
+                .hasMessage("not enough memory");
 
         backend.largestBatch = 1;
         LegResult result = trainer(ENDLESS).run(leg(half, 40, 40), heartbeat -> {});

@@ -181,7 +181,7 @@ class InputResolverTest {
         Files.createSymbolicLink(root.resolve("linked"), root.resolve("set/clip"));
         assertThat(ids("set")).containsExactly("clip");
         badInput(() -> resolve("only"), "no video");
-        badInput(() -> resolve("dangling"), "leads nowhere");
+        badInput(() -> resolve("dangling"), "broken symbolic link");
         assertThat(ids("linked")).containsExactly("linked");
     }
 

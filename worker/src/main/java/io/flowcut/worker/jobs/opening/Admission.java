@@ -230,7 +230,7 @@ public final class Admission implements AutoCloseable {
 
     /** Records the end of an earlier job of the same id, which was cancelled to make way for this one. */
     public void replace(String firstRun) {
-        JobEnd end = JobEnd.stopped(Instant.now(), "the job was started anew");
+        JobEnd end = JobEnd.stopped(Instant.now(), "the job was restarted");
         Claim.ofJob(storage.files(), folder, firstRun)
                 .ifPresent(earlier -> release(earlier, () -> updater.end(earlier, end)));
     }
