@@ -16,7 +16,7 @@ final class StatusTable {
             return "no jobs\n";
         }
         StringBuilder text = new StringBuilder();
-        String format = "%-12s %-10s %22s %12s  %-20s  %6s  %-6s  %8s  "
+        String format = "%-12s %-10s %22s %12s  %-20s  %6s  %-7s  %8s  "
                 + Terminal.column(jobs.stream().map(StatusTable::output), "OUTPUT") + "  %s";
         row(text, format, "STATE", "STAGE", "DONE", "LEFT", "STARTED", "FAILED", "MLFLOW", "PRIORITY", "OUTPUT", "JOB");
         for (StatusReport report : jobs) {
@@ -36,7 +36,7 @@ final class StatusTable {
                     left,
                     job.startedAt(),
                     videos == null ? "" : Long.toString(videos.failed()),
-                    report.mlflowOwed().isEmpty() ? "" : "owed",
+                    report.mlflowOwed().isEmpty() ? "" : "pending",
                     report.priority(),
                     output(report),
                     job.job());
@@ -65,7 +65,7 @@ final class StatusTable {
                 report.priority(),
                 report.fairnessKey().isEmpty() ? "" : ", fairness key " + report.fairnessKey());
         if (!report.mlflowOwed().isEmpty()) {
-            row(text, "owed     MLflow lacks %s", report.mlflowOwed());
+            row(text, "pending  MLflow lacks %s", report.mlflowOwed());
         }
         if (job.total() > 0) {
             row(text, "%-8s %s%s", job.unit(), amount(job), repeated(job));
