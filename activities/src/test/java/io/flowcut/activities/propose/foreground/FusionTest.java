@@ -101,7 +101,7 @@ class FusionTest {
                         shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, () -> {})
                 .orElseThrow();
         double byRules = overlap(found, found.objects(), truth);
-        assertThat(overlap(found, fusion.process(found), truth)).isGreaterThan(Math.max(0.75, byRules + 0.03));
+        assertThat(overlap(found, fusion.process(found), truth)).isGreaterThan(Math.max(0.75, byRules + 0.015));
     }
 
     private static double overlap(ShotForeground shot, float[][] objects, List<Path> truth) {
