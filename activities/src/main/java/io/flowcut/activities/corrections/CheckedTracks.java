@@ -270,6 +270,15 @@ public final class CheckedTracks {
         return !files(video).isEmpty();
     }
 
+    /** Whether a video stays as it was found: it has no corrections of its own, and those of the other parts of its recording do not reach it. */
+    public boolean leavesAsFound(VideoInfo video) {
+        if (has(video) && own(video).isPresent()) {
+            return false;
+        }
+        Corrections borrowed = of(video);
+        return borrowed.tracks().isEmpty() && borrowed.removed().stream().noneMatch(masks -> parts.meets(video, masks));
+    }
+
     /** Whether {@link #applyQuickly} found the present corrections of a video at some time. */
     public boolean wereFoundQuickly(VideoInfo video, Instant time) {
         String id = video.source().videoId();

@@ -1,6 +1,5 @@
 package io.flowcut.worker.output;
 
-import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.JsonLines;
@@ -89,11 +88,14 @@ final class EarlierLabels {
         now.forEach((id, video) -> {
             VideoResult shown = published.get(id);
             VideoResult earlier = Objects.requireNonNull(before.get(id));
-            if (shown != null
-                    && !changed.test(video)
-                    && !warned.contains(id)
-                    && video.tracks().equals(earlier.tracks())
-                    && (checked.has(video.info()) || video.tracks().equals(shown.tracks()))) {
+            if (shown == null || warned.contains(id) || !video.tracks().equals(earlier.tracks())) {
+                return;
+            }
+            boolean asFound = video.tracks().equals(shown.tracks());
+            // An edit of one clip marks all clips of its recording as changed, also those that it does not reach.
+            if (changed.test(video)
+                    ? asFound && checked.leavesAsFound(video.info())
+                    : asFound || checked.has(video.info())) {
                 kept.put(id, with(video, shown, shown.tracks(), shown.segments()));
             }
         });
@@ -110,11 +112,15 @@ final class EarlierLabels {
     private boolean arePublished(String digest) {
         Location annotations = root.resolve(OutputNames.ANNOTATIONS);
         Location segments = root.resolve(OutputNames.SEGMENTS);
-        return files.isFile(annotations)
-                && files.isFile(segments)
-                && LabelDigests.of(files, annotations, segments, StepProgress.UNSHOWN)
-                        .together()
-                        .equals(digest);
+        if (!files.isFile(annotations) || !files.isFile(segments)) {
+            return false;
+        }
+        try (InputStream first = open(annotations);
+                InputStream second = open(segments)) {
+            return new Sha256().stream(first).stream(second).hex().equals(digest);
+        } catch (IOException e) {
+            throw FlowCutException.storage(root, "the labels cannot be read: " + e.getMessage(), e);
+        }
     }
 
     private Map<String, VideoResult> byId(ArtifactRef outcomes) {
@@ -159,7 +165,8 @@ final class EarlierLabels {
 
     /** Stages packed labels. The corrections of a kept video are not applied again, and a batch of such videos stays as it is. */
     OutputBuilder.Assembled assemblePacked(Function<FrameNames, OutputBuilder.Assembled> assembly) {
-        checked.standIn(video -> kept(video).filter(any -> checked.knowsNumbers(video.info())));
+        checked.standIn(video ->
+                kept(video).filter(any -> checked.knowsNumbers(video.info()) || checked.leavesAsFound(video.info())));
         return assembly.apply(FrameNames.stored(store));
     }
 

@@ -2,6 +2,7 @@ package io.flowcut.worker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
@@ -82,9 +83,8 @@ class ClipListTest extends CommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"files", "packed"})
     void clipsAreCorrectedExportedAndAssembledInTheFramesOfTheirRecording(String layout) throws IOException {
-        assertThat(label("@cam.mp4,1,1.4 @cam.mp4,4,4.4 @gate.mp4,2,2.4 @gate.mp4,6,6.4", "--layout=" + layout))
-                .as("%s", err)
-                .isZero();
+        String clips = "@cam.mp4,1,1.4 @cam.mp4,4,4.4 @gate.mp4,2,2.4 @gate.mp4,6,6.4";
+        assertThat(label(clips, "--layout=" + layout)).as("%s", err).isZero();
         if (layout.equals("files")) {
             assertThat(json("out/annotations.json").at("/videos/1").toString())
                     .contains("\"length\":10,", "\"first_frame\":100,", "\"whole_length\":200");
@@ -109,6 +109,10 @@ class ClipListTest extends CommandTest {
 
         succeed("export", path("out"), "--format=cvat", "--video=cam_4-4.4", "--out", path("clip.zip"));
         succeed("import", path("clip.zip"), "--into", path("out"), "--approve");
+        // The import has kept the entries of the recording's other clip, and a job writes all of them.
+        JsonNode imported = json("out/run.json").get("digests");
+        assertThat(label(clips, "--layout=" + layout)).as("%s", err).isZero();
+        assertThat(json("out/run.json").get("digests")).isEqualTo(imported);
         succeed("export", path("out"), "--format=table", "--out", path("positions.csv"));
         assertThat(Files.readAllLines(folder.resolve("positions.csv")))
                 .filteredOn(row -> row.contains("true"))
