@@ -129,10 +129,13 @@ record MeasuredJob(Path file, JsonNode run) {
     }
 
     double secondsPerFrame() {
-        // Nearly all of the time outside of the steps is the start of the run, which a long job pays once.
-        return (run.path("seconds").asDouble()
-                        - step(run, OutputSummary.OTHER).path("seconds").asDouble())
-                / frames();
+        return secondsOfSteps() / frames();
+    }
+
+    /** The time outside of the steps is that of the start and of the report, which a long job pays once. */
+    double secondsOfSteps() {
+        return run.path("seconds").asDouble()
+                - step(run, OutputSummary.OTHER).path("seconds").asDouble();
     }
 
     private static JsonNode step(JsonNode runOrVideo, String name) {

@@ -62,6 +62,9 @@ import picocli.CommandLine.Parameters;
 final class PlanCommand extends BaseCommand {
     private static final int CLOUD_ACTIONS_PER_SECOND = 500;
 
+    /** The first steps of a process take 2 to 6 s longer, since they load libraries and networks, and their code is not compiled yet. */
+    private static final int SHORTEST_SAMPLE_SECONDS = 30;
+
     @Parameters(paramLabel = "INPUT", arity = "0..*", description = "The inputs, as for flowcut label.")
     private List<String> inputs = List.of();
 
@@ -175,6 +178,11 @@ final class PlanCommand extends BaseCommand {
         CountLimit limit = CountLimit.ofThisProcess();
         if (count > limit.videos()) {
             note("a process like this one would refuse the job: " + limit.refusal());
+        }
+        if (sample.secondsOfSteps() < SHORTEST_SAMPLE_SECONDS && labelled > sample.frames()) {
+            note(
+                    "the sample's steps took only " + Math.round(sample.secondsOfSteps())
+                            + " s including their warm-up, so the hours are an upper bound; label a sample that takes a minute");
         }
         double workerHours = labelled * sample.secondsPerFrame() / 3600;
         Optional<JobUsage> usage = sample.usage(labelled, count);

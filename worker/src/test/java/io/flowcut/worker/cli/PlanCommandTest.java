@@ -49,6 +49,15 @@ class PlanCommandTest extends CommandTest {
         assertThat(out.toString()).contains("S3 and Temporal: not known", "stored labels: not known");
     }
 
+    @Test
+    void saysThatASampleOfSecondsGivesOnlyAnUpperBound() throws IOException {
+        assertThat(plan(runJson(0))).isZero();
+        assertThat(err.toString()).doesNotContain("upper bound");
+
+        assertThat(plan(runJson(0).replace("53", "8"))).isZero();
+        assertThat(err.toString()).contains("took only 5 s", "upper bound");
+    }
+
     private JsonNode estimate(String... arguments) throws IOException {
         assertThat(run(Stream.concat(
                                 Stream.of(
