@@ -35,7 +35,7 @@ record JobUsage(double requests, double activities, double events) {
     private static final double REQUESTS_OF_A_CHUNK = 11.5;
 
     /** A detector with masks stores the colours of the frames beside its detections. */
-    private static final double REQUESTS_OF_A_LONG_CHUNK = 16;
+    private static final double REQUESTS_OF_A_LONG_CHUNK = 10;
 
     /** Beside that for the PNG of each frame. */
     private static final double REQUESTS_FOR_FILES = 6;

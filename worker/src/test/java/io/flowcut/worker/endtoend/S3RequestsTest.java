@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class S3RequestsTest {
     private static final String BUCKET = "s3://" + S3Server.BUCKET;
     private static final int SHORT = 50;
+    private static final int MINUTE = 1800;
 
     @TempDir
     static Path folder;
@@ -131,20 +132,20 @@ class S3RequestsTest {
     }
 
     @Test
-    void aFurtherFrameOfADetectorWithMasksTakesLessThanATwentiethOfARequest() throws Exception {
+    void aMinuteOfADetectorWithMasksTakesLessThanATenthOfARequestForEachFrame() throws Exception {
         Path model = Files.writeString(
                 folder.resolve("square.py"), PythonModelFiles.square(folder.resolve("journal"), "pass"));
         String[] options = {
             "--detector", model.toString(), "--classes", "box", "--set", "models.python=" + PythonModelFiles.python()
         };
         CameraClips.write(server.file("videos/detected/clip.mp4"), 0, SHORT);
-        CameraClips.write(server.file("videos/detected-long/clip.mp4"), 0, 1920);
+        CameraClips.write(server.file("videos/detected-long/clip.mp4"), 0, MINUTE);
 
         int ofShort = requestsToLabel("detected", SHORT, options);
-        HEADS.clear();
-        int ofLong = requestsToLabel("detected-long", 1920, options);
+        int ofLong = requestsToLabel("detected-long", MINUTE, options);
 
-        assertThat(ofLong - ofShort).isLessThan((1920 - SHORT) / 20);
+        assertThat(ofLong).isLessThan(MINUTE / 10);
+        assertThat(ofLong - ofShort).isLessThan((MINUTE - SHORT) / 50);
     }
 
     @Test

@@ -39,7 +39,7 @@ public record ChunkConfig(
 
     private static final int LONGEST_PART = 240;
 
-    private static final int LONGEST_CHUNK = 640;
+    private static final int LONGEST_CHUNK = 960;
 
     /** How a video is cut into parts of about equal length, for work that is fast and gains from seeing many frames. No setting changes them. */
     public ChunkConfig parts(int videoFrames) {
