@@ -120,7 +120,8 @@ function showTables() {
   row("#all", ["video", "size", "frames", "masks", "tracks", "segments", "source", "warnings"], "th");
   for (const v of run.videos) {
     const { file, warnings } = data.sources[v.videoId];
-    row("#all", [v.videoId, `${v.width}×${v.height}`, v.frames, v.masks, v.tracks, v.segments, file, warnings.join("; ")]);
+    const size = `${v.width}×${v.height}`;
+    row("#all", [v.videoId, size, v.frames, v.masks, v.tracks, v.segments, file, warnings.join("; ")]);
   }
   for (const [section, keys] of Object.entries(run.config)) {
     for (const [key, value] of Object.entries(keys)) {

@@ -221,7 +221,8 @@ class UnattendedJobsTest {
                     .contains("models:/" + experiment + "/1");
 
             Files.move(mice(2, 1).resolve("mice2-00000"), videos.resolve("more"));
-            assertThat(succeed("result", succeed(command))).contains("the model's labels: ");
+            assertThat(succeed("result", succeed(command)))
+                    .contains("the model's labels: ", "registered: models:/" + experiment + "/2");
             Map<String, String> second = awaitRuns("FINISHED", "FINISHED").get(1);
             JsonNode verdict = Json.COMPACT
                     .readTree(cluster.out().resolve("comparison.json").toFile())
