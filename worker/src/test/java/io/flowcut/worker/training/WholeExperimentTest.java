@@ -225,6 +225,7 @@ class WholeExperimentTest {
         JsonNode prediction = last(experiment, "label registered");
         assertLinked(prediction, "model", last(experiment, "train first"));
         assertThat(values(prediction, "tags")).containsEntry("flowcut.model", "models:/old/1");
+        assertThat(values(prediction, "tags").get("flowcut.terms")).contains("CC BY-NC 4.0");
         assertThat(values(prediction, "metrics")).containsKey("tracks/meanJ");
 
         succeed("predict", clip, "--model", path("first/model"), "--out", path("local"), "--set", store);
