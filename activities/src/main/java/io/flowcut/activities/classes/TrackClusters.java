@@ -4,12 +4,10 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
-import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.classes.Classifier.Prototype;
-import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.output.Outcomes;
@@ -29,15 +27,25 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.TermCriteria;
 import org.jspecify.annotations.Nullable;
 
-/** Groups the tracks of all videos by k-means on their embeddings, and names each after its cluster. Embeddings and centres that another network computed are computed again. */
+/**
+ * Groups the tracks of all videos by k-means on their embeddings, and names each after its cluster. Embeddings and centres that another network
+ * computed are computed again.
+ *
+ * @param published passes each video of an output to a consumer
+ */
 public record TrackClusters(
-        ArtifactStore store, FileSystem files, Encoder encoder, Function<VideoInfo, FrameSource> videos) {
+        ArtifactStore store,
+        BiConsumer<Location, Consumer<VideoResult>> published,
+        Encoder encoder,
+        Function<VideoInfo, FrameSource> videos) {
 
     /** Tracks that the centres are fitted on, spread evenly over the dataset: 15 MB. */
     private static final int SAMPLE = 10_000;
@@ -80,7 +88,7 @@ public record TrackClusters(
         CentreMigration migration =
                 new CentreMigration(store, encoder, videos, progress.tally("earlier tracks embedded"));
         Location collection = Location.of(OutputManifest.published(output));
-        new OutputSnapshot(files, store, collection).forEachStored(video -> {
+        published.accept(collection, video -> {
             if (video.origin().orElseThrow().clustered()) {
                 migration.add(video);
             }

@@ -4,10 +4,12 @@ import io.flowcut.activities.base.step.ActivityBoundary;
 import io.flowcut.activities.base.step.SharedTime;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.classes.ClassEmbeddings;
 import io.flowcut.activities.classes.TrackClusters;
 import io.flowcut.activities.classes.TrackEmbeddings;
 import io.flowcut.activities.classes.TrackNaming;
+import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
@@ -18,6 +20,7 @@ import io.flowcut.workflows.video.ClassActivities.NamingRequest;
 import io.flowcut.workflows.video.StepStats;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Embedding, naming and clustering tracks. Thread-safe. */
@@ -87,8 +90,12 @@ public final class ClassActivitiesImpl implements ClassActivities {
     public ArtifactRef clusterTracks(ClusterRequest request) {
         return ActivityBoundary.call(progress -> {
             try (Encoder encoder = encoders.apply(request.config().classes())) {
-                return new TrackClusters(store, files, encoder, videos).process(request, progress);
+                return new TrackClusters(store, this::forEachPublished, encoder, videos).process(request, progress);
             }
         });
+    }
+
+    private void forEachPublished(Location output, Consumer<VideoResult> action) {
+        new OutputSnapshot(files, store, output).forEachStored(action);
     }
 }
