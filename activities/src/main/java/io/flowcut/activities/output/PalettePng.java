@@ -8,6 +8,7 @@ import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.awt.image.BufferedImage;
+import java.awt.image.DataBufferByte;
 import java.awt.image.IndexColorModel;
 import java.awt.image.Raster;
 import java.io.ByteArrayInputStream;
@@ -186,8 +187,9 @@ public final class PalettePng {
     private static LabelMap labels(Raster raster, boolean deep) {
         int width = raster.getWidth();
         int height = raster.getHeight();
-        if (!deep && raster.getNumBands() == 1) {
-            return new LabelMap(width, height, (byte[]) raster.getDataElements(0, 0, width, height, null));
+        if (Arrays.equals(raster.getSampleModel().getSampleSize(), new int[] {Byte.SIZE})
+                && raster.getDataBuffer() instanceof DataBufferByte bytes) {
+            return new LabelMap(width, height, bytes.getData());
         }
         int[] values = raster.getSamples(0, 0, width, height, 0, (int[]) null);
         return LabelMap.of(width, height, deep, i -> values[i]);
