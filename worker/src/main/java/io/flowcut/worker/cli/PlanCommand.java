@@ -62,8 +62,8 @@ import picocli.CommandLine.Parameters;
 final class PlanCommand extends BaseCommand {
     private static final int CLOUD_ACTIONS_PER_SECOND = 500;
 
-    /** The first steps of a process take 2 to 6 s longer, since they load libraries and networks, and their code is not compiled yet. */
-    private static final int SHORTEST_SAMPLE_SECONDS = 30;
+    /** The first steps of a process take 3 to 13 CPU-seconds more, since they load libraries and networks, and their code is not compiled yet. */
+    private static final int SHORTEST_SAMPLE_CPU_SECONDS = 60;
 
     @Parameters(paramLabel = "INPUT", arity = "0..*", description = "The inputs, as for flowcut label.")
     private List<String> inputs = List.of();
@@ -179,10 +179,11 @@ final class PlanCommand extends BaseCommand {
         if (count > limit.videos()) {
             note("a process like this one would refuse the job: " + limit.refusal());
         }
-        if (sample.secondsOfSteps() < SHORTEST_SAMPLE_SECONDS && labelled > sample.frames()) {
+        double cpuSeconds = sample.secondsOfSteps() * sample.busyCores().orElse((double) cores);
+        if (cpuSeconds < SHORTEST_SAMPLE_CPU_SECONDS && labelled > sample.frames()) {
             note(
-                    "the sample's steps took only " + Math.round(sample.secondsOfSteps())
-                            + " s including their warm-up, so the hours are an upper bound; label a sample that takes a minute");
+                    "the sample's steps took only " + Math.round(cpuSeconds)
+                            + " CPU-seconds including their warm-up, so the hours are an upper bound; label a sample that takes some minutes");
         }
         double workerHours = labelled * sample.secondsPerFrame() / 3600;
         Optional<JobUsage> usage = sample.usage(labelled, count);

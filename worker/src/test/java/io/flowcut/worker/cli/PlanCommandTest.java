@@ -55,7 +55,7 @@ class PlanCommandTest extends CommandTest {
         assertThat(err.toString()).doesNotContain("upper bound");
 
         assertThat(plan(runJson(0).replace("53", "8"))).isZero();
-        assertThat(err.toString()).contains("took only 5 s", "upper bound");
+        assertThat(err.toString()).contains("took only 8 CPU-seconds", "upper bound");
     }
 
     private JsonNode estimate(String... arguments) throws IOException {
