@@ -5,16 +5,24 @@ sudo python3 -m unittest -v worker/image/cuda_test.py
 """
 
 import pathlib
+import re
 import subprocess
+import textwrap
 import unittest
 
 IMAGE = pathlib.Path(__file__).resolve().parents[2] / "tools/release/image"
 
 
+def versions(requirements):
+    """The versions by the normalised names of their packages, without a local part such as +cu128."""
+    lines = re.findall(r"^([\w.-]+)==([^+\s]+)", requirements, re.MULTILINE)
+    return {re.sub(r"[_.]", "-", name).lower(): version for name, version in lines}
+
+
 class CudaImageTest(unittest.TestCase):
     def shell(self, commands, image="cuda"):
         done = subprocess.run(
-            [IMAGE, "run", image, "sh", "-ec", commands],
+            [IMAGE, "run", image, "sh", "-ec", textwrap.dedent(commands)],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -34,11 +42,25 @@ class CudaImageTest(unittest.TestCase):
             test -s loop/training/model/model.onnx
             """)
 
-    def test_the_image_with_python_has_our_cuda_and_labels_with_a_model_of_ultralytics(self):
+    def test_the_image_with_python_has_our_cuda_and_only_pinned_packages(self):
         commands = """
             test "$(ls /opt/torch | grep ^nvidia_cuda_runtime)" = \\
                 "$(ls /opt/python/lib/python3*/site-packages | grep ^nvidia_cuda_runtime)"
-            python3 -c 'from transformers import Mask2FormerImageProcessor, Owlv2ForObjectDetection, Sam3Model'
+            pip check
+            pip freeze --all --exclude pip
+            """
+        installed = versions(self.shell(commands, image="python"))
+        pinned = versions(pathlib.Path(__file__).with_name("requirements.txt").read_text())
+        # PyTorch pins these itself.
+        of_pytorch = {name for name in installed.keys() - pinned.keys() if re.fullmatch(r"nvidia-.*-cu12|triton", name)}
+        self.assertEqual({name: installed[name] for name in installed.keys() - of_pytorch}, pinned)
+
+    def test_the_image_with_python_has_the_libraries_of_the_adapters_and_labels_with_ultralytics(self):
+        commands = """
+            python3 -c 'import scipy, timm
+            from transformers import DetrForObjectDetection, GroundingDinoForObjectDetection, GroundingDinoProcessor
+            from transformers import Mask2FormerForUniversalSegmentation, Mask2FormerImageProcessor
+            from transformers import Owlv2ForObjectDetection, Owlv2Processor, Sam3Model, Sam3Processor'
             python3 -c 'from ultralytics import YOLO; YOLO("yolo11n-seg.yaml").save("random.pt")'
             flowcut demo --frames 6 --size 160x120 --quiet --out demo
             flowcut models add random.pt
