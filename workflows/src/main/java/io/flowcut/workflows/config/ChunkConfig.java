@@ -10,7 +10,7 @@ public record ChunkConfig(
         @Setting(
                 value = "frames per chunk, the unit of work on one host; a lost host's unfinished chunks are"
                         + " computed again. At the default value, a detector that returns masks uses up"
-                        + " to 640 frames, with checkpoints",
+                        + " to 960 frames, with checkpoints",
                 min = 1,
                 max = 1000)
         int frames,
