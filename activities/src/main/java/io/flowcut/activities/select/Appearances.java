@@ -37,6 +37,11 @@ record Appearances(ObjectnessNetwork network) {
     private static final double OBJECT = 0.5;
     private static final double KEPT_BY_SURFACE = 0.15;
 
+    /** A region of less than this share of a fixed camera's view is more likely an object of an unknown kind than water, and keeps more. */
+    private static final double COMPACT = 0.05;
+
+    private static final double KEPT_BY_UNKNOWN_OBJECT = 0.5;
+
     /** @param activity as in {@link Scan.Sample} */
     record MovingObject(float activity, Signature signature) {}
 
@@ -58,7 +63,8 @@ record Appearances(ObjectnessNetwork network) {
         if (size < Scan.Sample.ACTIVE) {
             return Optional.empty();
         }
-        ObjectCrop crop = ObjectCrop.of(frame, Rle.encode(region));
+        Rle mask = Rle.encode(region);
+        ObjectCrop crop = ObjectCrop.of(frame, mask);
         Patches patches = network.encode(List.of(crop.faded()), OBJECT_PATCHES, OBJECT_PATCHES);
         float[] coverage = crop.coverage(OBJECT_PATCHES);
         double covered = 0;
@@ -67,7 +73,9 @@ record Appearances(ObjectnessNetwork network) {
             covered += coverage[i];
             objectness += coverage[i] * patches.objectness().values()[i];
         }
-        double kept = KEPT_BY_SURFACE + (1 - KEPT_BY_SURFACE) * Ramp.of(objectness / covered, SURFACE, OBJECT);
+        boolean compact = motion.fixedCamera() && mask.area() < COMPACT * motion.values().length;
+        double least = compact ? KEPT_BY_UNKNOWN_OBJECT : KEPT_BY_SURFACE;
+        double kept = least + (1 - least) * Ramp.of(objectness / covered, SURFACE, OBJECT);
         return Optional.of(new MovingObject((float) (size * kept), mean(patches, coverage)));
     }
 

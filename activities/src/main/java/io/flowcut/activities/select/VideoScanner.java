@@ -13,7 +13,7 @@ import java.util.function.IntToDoubleFunction;
 /** Scans parts of videos, each by a {@link ScanPass}. Thread-safe. */
 public final class VideoScanner {
     /** Raise this when a scan or its binary form changes. */
-    public static final int VERSION = 2;
+    public static final int VERSION = 3;
 
     /** The longer side, in pixels, at which the frames are to be opened. */
     public static final int SIDE = 320;

@@ -10,6 +10,7 @@ import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -63,6 +64,15 @@ class VideoScannerTest {
         return image;
     }
 
+    /** A plain, dark square that does not look like any object crosses the view. */
+    private static RgbImage withSquare(RgbImage image, int frame) {
+        for (int y = 48; y < 64; y++) {
+            int first = 3 * (y * WIDTH + 10 + 3 * frame);
+            Arrays.fill(image.pixels(), first, first + 3 * 16, (byte) 40);
+        }
+        return image;
+    }
+
     private Scan scan(FrameSource frames, int length, int first, int end) {
         return scanner.process(frames, frame -> frame / 25.0, length, new FrameRange(first, end), StepProgress.UNSHOWN);
     }
@@ -84,6 +94,13 @@ class VideoScannerTest {
         assertThat(scan.shots()).extracting(Shot::frames).containsExactly(new FrameRange(0, 150));
         assertThat(read).isSorted().doesNotHaveDuplicates().hasSizeLessThan(50);
         assertThat(Scan.decode(scan.encode())).isEqualTo(scan);
+    }
+
+    @Test
+    void aSmallObjectOfAnUnknownKindIsActiveBeforeAFixedCamera() {
+        Scan scan = scan(frame -> withSquare(view(SAND, 0, 1), frame), 50, 0, 50);
+
+        assertThat(scan.samples()).extracting(Sample::isActive).containsExactly(true, true);
     }
 
     @ParameterizedTest

@@ -16,7 +16,7 @@ record SelectionReporter(Terminal terminal, OutputOptions output) {
     private void print(SelectResult result) {
         SelectResult.Counts counts = result.counts();
         terminal.printf(
-                "scanned %s with %s of footage; no object moves in %.0f%% of it%n",
+                "scanned %s with %s of footage; %.0f%% of it has no moving object%n",
                 Markdown.count(counts.videos(), "video"),
                 StatusTable.readable(counts.seconds()),
                 counts.seconds() > 0 ? 100 * counts.emptySeconds() / counts.seconds() : 0);
