@@ -31,12 +31,15 @@ record PairedFrames(VisFile.Video predicted, int[] frames) {
         List<String> listed = ComputedList.of(results.fileNames(own), Location::stemOfPath);
         List<String> all =
                 recorded > own.length() ? FrameNames.around(listed, own.firstFrame(), recorded, name -> name) : listed;
-        int[] inRecording = pairing.frames(given.name(), names, all);
+        int[] inRecording = new Pairing().frames(given.name(), names, all);
         int unknown = Ints.indexOf(inRecording, -1);
         boolean named = !names.isEmpty() && unknown < 0;
         int[] frames = within(own, IntStream.of(inRecording));
-        // The ground truth of a clip alone may count its frames from the clip's start.
-        boolean ofClipAlone = own.wholeLength() > 0 && IntStream.of(frames).allMatch(frame -> frame == OUTSIDE);
+        // The ground truth of a clip alone may count its frames from the clip's start, as 0 or as 1.
+        boolean fromStart = IntStream.of(inRecording).allMatch(frame -> frame <= own.length());
+        boolean ofClipAlone = own.wholeLength() > 0
+                && Ints.contains(frames, OUTSIDE)
+                && (fromStart || IntStream.of(frames).allMatch(frame -> frame == OUTSIDE));
         if (given.length() == own.length() && (!named || ofClipAlone)) {
             frames = IntStream.range(0, own.length()).toArray();
             pairing.note(IN_ORDER, given.name());
@@ -48,6 +51,9 @@ record PairedFrames(VisFile.Video predicted, int[] frames) {
             throw FlowCutException.badInput(
                     own.name(),
                     "the video has " + recorded + " frames, but the ground truth has " + given.length() + missing);
+        } else {
+            // The notes about the numbering hold only where frames are paired by name.
+            pairing.frames(given.name(), names, all);
         }
         if (own.wholeLength() > 0 && Ints.contains(frames, OUTSIDE)) {
             pairing.note(

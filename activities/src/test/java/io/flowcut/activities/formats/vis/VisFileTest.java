@@ -125,6 +125,18 @@ class VisFileTest {
                 .isEqualTo(!expected.contains("x"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 0", "2, 1", "0, 1", "1, 0"})
+    void theGroundTruthOfAClipAloneMayOverlapItsFrameNumbers(int clip, int first) throws IOException {
+        VisFile truth = VisFile.open(withObject("gt.json", "xx..", video(1, first, 4, "")));
+        String place = ", \"first_frame\": " + clip + ", \"whole_length\": 10";
+
+        VisFile results = VisFile.openResults(withObject("labels.json", "xx..", video(1, clip, 4, place)), truth);
+
+        assertThat(framesWithMask(results, truth)).isEqualTo("xx..");
+        assertThat(results.notes()).singleElement().asString().contains("paired in their order");
+    }
+
     @Test
     void aPartOfALongVideoIsPairedWithTheWholeVideo() throws IOException {
         VisFile truth = VisFile.open(withObject("gt.json", "...xx..", video(1, 0, 7, "")));
