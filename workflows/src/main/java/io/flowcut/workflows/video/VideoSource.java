@@ -90,6 +90,11 @@ public record VideoSource(
         return choice.orElse(Choice.DEFAULT).settings();
     }
 
+    /** Whether its probe decodes every frame, and so finds all damage. */
+    public boolean probeDecodesAll() {
+        return !settings().restricts() && !listOnly;
+    }
+
     /** The same video with other settings, which name no other mask images. */
     public VideoSource with(FootageConfig settings) {
         return with(settings, choice.orElse(Choice.DEFAULT).stack(), readsAsEarlier());

@@ -143,7 +143,9 @@ record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgr
         StepProgress looked = progress.tally("frames tested for a fixed camera");
         try (FrameSource source = host.videos().apply(view)) {
             source.passThrough();
-            source.decodeInParallel();
+            if (view.source().probeDecodesAll()) {
+                source.decodeInParallel();
+            }
             return at.apply(new FrameSize(view.width(), view.height()), t -> {
                 looked.finished(0);
                 return source.read(t);

@@ -124,7 +124,7 @@ public record VideoProber(Storage storage, Clock clock) {
             return known.get();
         }
         Selection selection = new Selection(source, storage.artifacts());
-        boolean whole = decodesAll(source);
+        boolean whole = source.probeDecodesAll();
         ViewFinder views = new ViewFinder(storage, selection, cache, progress);
         boolean clip = !(source.settings().start() + source.settings().end()).isEmpty()
                 && (entry.folder() || entry.size() >= DividedProbe.SMALLEST_FILE);
@@ -152,13 +152,9 @@ public record VideoProber(Storage storage, Clock clock) {
                 views);
     }
 
-    private static boolean decodesAll(VideoSource source) {
-        return !source.settings().restricts() && !source.listOnly();
-    }
-
     /** @param listed decoded if the whole video is surveyed, and otherwise only listed */
     private static VideoInfo withView(Result listed, Supplier<Result> decoded, Selection selection, ViewFinder views) {
-        if (decodesAll(selection.source())) {
+        if (selection.source().probeDecodesAll()) {
             return views.process(listed);
         }
         // A wrong choice is refused here, and not taken for damage below.
@@ -188,7 +184,7 @@ public record VideoProber(Storage storage, Clock clock) {
         FileSystem.Entry entry = entry(source);
         if (entry.folder()
                 || entry.size() < DividedProbe.SMALLEST_FILE
-                || !decodesAll(source)
+                || !source.probeDecodesAll()
                 || isImage(source, entry)
                 || new StackProbe(storage, entry, clock, progress).applies()) {
             return Optional.empty();

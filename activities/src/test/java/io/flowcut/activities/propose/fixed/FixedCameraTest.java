@@ -3,10 +3,23 @@ package io.flowcut.activities.propose.fixed;
 import static io.flowcut.activities.propose.fixed.Arena.Animal.dark;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.propose.fixed.Arena.Animal;
 import io.flowcut.activities.propose.fixed.Arena.Floor;
+import io.flowcut.activities.shots.VideoKeys;
+import io.flowcut.activities.testing.MemoryStore;
+import io.flowcut.activities.video.FrameSource;
+import io.flowcut.activities.video.Host;
+import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.VideoInfo;
+import io.flowcut.workflows.video.VideoSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class FixedCameraTest {
@@ -25,6 +38,39 @@ class FixedCameraTest {
         });
         assertThat(worth).isFalse();
         assertThat(read).hasSize(3);
+    }
+
+    @Test
+    void onlyAVideoWhoseDamageIsKnownIsDecodedInParallel() {
+        VideoSource whole = new VideoSource("clip", "file:///clip.mp4", Optional.empty());
+
+        assertThat(decodesInParallel(whole)).isTrue();
+        assertThat(decodesInParallel(whole.withListOnly(true))).isFalse();
+        assertThat(decodesInParallel(whole.with(FootageConfig.DEFAULT.between(0, 20))))
+                .isFalse();
+    }
+
+    private static boolean decodesInParallel(VideoSource source) {
+        Arena arena = new Arena(20, Floor.PLAIN, FixedCameraTest::walker);
+        AtomicBoolean parallel = new AtomicBoolean();
+        FrameSource frames = new FrameSource() {
+            @Override
+            public RgbImage read(int index) {
+                return arena.read(index);
+            }
+
+            @Override
+            public void decodeInParallel() {
+                parallel.set(true);
+            }
+        };
+        String digest = "0".repeat(64);
+        ArtifactRef index = new ArtifactRef("file:///index", "application/json", digest, 0);
+        VideoInfo video = new VideoInfo(source, digest, 20, Arena.SIZE.width(), Arena.SIZE.height(), index, List.of());
+        VideoKeys keys = new VideoKeys(video, PipelineConfig.DEFAULT, "", "", false, /* forwardOnly= */ false);
+        Host host = new Host(new MemoryStore(), null, null, view -> frames);
+        new FixedCamera(keys, host, null, StepProgress.UNSHOWN).periods(arena.shot());
+        return parallel.get();
     }
 
     @Test
