@@ -89,6 +89,11 @@ class MotCommandsTest extends CommandTest {
         assertPerfect(2, "out/annotations.json", "mots", "--masks");
         assertPerfect(1, "out/annotations.json", "out", "--class", "dog");
         assertThat(refusal("out/annotations.json", "out", "--gt-class", "cat")).contains("--gt-class: dog, person");
+
+        text(
+                "out/annotations.json",
+                Files.readString(folder.resolve("out/annotations.json")).replace("dog", "1"));
+        assertThat(refusal("out/annotations.json", "out", "--gt-class", "cat")).contains("--gt-class: 1, person");
     }
 
     @Test
@@ -196,6 +201,8 @@ class MotCommandsTest extends CommandTest {
         assertThat(Files.readAllLines(folder.resolve("mots.txt")))
                 .noneMatch(line -> line.startsWith("1 "))
                 .contains("6" + outside);
+        text("more.txt", Files.readString(folder.resolve("mots.txt")).replace(" 10000 10 ", " 77 1 "));
+        assertThat(evaluate("out", "more.txt").get("CLR_Pr").asDouble()).isEqualTo(1);
 
         succeed("export", path("out"), "--format", "mot-gt", "--out", path("truth"));
         assertThat(folder.resolve("truth/seed5-00000/seqinfo.ini"))

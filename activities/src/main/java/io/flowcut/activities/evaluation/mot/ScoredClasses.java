@@ -167,7 +167,8 @@ final class ScoredClasses {
             List<String> names = names(truth);
             Optional<Set<String>> numbers = numbers(wanted, truth);
             truth.categories().forEach((number, count) -> {
-                int line = number.matches("\\d+") ? Integer.parseInt(number) - first : Integer.MAX_VALUE;
+                int line =
+                        truth.text() && number.matches("\\d+") ? Integer.parseInt(number) - first : Integer.MAX_VALUE;
                 if (numbers.map(some -> some.contains(number)).orElse(true)) {
                     rows.merge(line < names.size() ? names.get(line) : number, count, Integer::sum);
                 }

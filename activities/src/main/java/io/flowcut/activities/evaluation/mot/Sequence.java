@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,16 +68,20 @@ record Sequence(
         return new Sequence(source, frames, detections, names, categories, size, /* masks= */ true, /* text= */ false);
     }
 
-    /** An output of FlowCut as the ground truth, which tells of its labelled frames alone. */
+    /** An output of FlowCut as the ground truth, which tells of its labelled frames alone. The pixels that were not labelled are an ignore region. */
     static Sequence ofOutput(Path source, LabelledDataset dataset, LabelledVideo video) {
         Sequence all = ofTracks(source, dataset, video, /* layered= */ true);
         int[] frames = IntStream.of(dataset.labelledFrames(video))
                 .map(frame -> frame + 1)
                 .toArray();
+        List<MotDetection> unseen = Stream.ofNullable(dataset.coverage(video).ignored())
+                .map(pixels -> MotDetection.of(LabelMap.VOID, null, /* ignored= */ true, pixels))
+                .toList();
         return new Sequence(
                 source,
                 frames,
-                all.detections,
+                frame -> Stream.concat(all.detections.apply(frame).stream(), unseen.stream())
+                        .toList(),
                 all.names,
                 all.categories,
                 all.size,
