@@ -9,10 +9,10 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -37,9 +37,15 @@ final class FramePipeline implements AutoCloseable {
     private long bytes;
     private long done;
 
-    private record Task<T>(Future<T> result, Consumer<T> inOrder, long bytes) {
+    private record Task<T>(CompletableFuture<T> result, Consumer<T> inOrder, Consumer<T> discard, long bytes) {
         void finish() throws ExecutionException, InterruptedException {
             inOrder.accept(result.get());
+        }
+
+        void drop() {
+            if (!result.isCompletedExceptionally()) {
+                discard.accept(result.join());
+            }
         }
     }
 
@@ -63,6 +69,7 @@ final class FramePipeline implements AutoCloseable {
                     work.run();
                     return video;
                 },
+                unused -> {},
                 unused -> {});
     }
 
@@ -70,10 +77,11 @@ final class FramePipeline implements AutoCloseable {
      * Adds work that has a result. It may throw the failure of an earlier frame.
      *
      * @param inOrder is given the results in the order of the frames, on the thread that adds them
+     * @param discard frees a result that {@code inOrder} is not given because the export failed
      */
-    <T> void add(LabelledVideo video, Supplier<T> work, Consumer<T> inOrder) {
+    <T> void add(LabelledVideo video, Supplier<T> work, Consumer<T> inOrder, Consumer<T> discard) {
         long size = (long) BYTES_PER_PIXEL * video.width() * video.height();
-        tasks.addLast(new Task<>(threads.submit(work::get), inOrder, size));
+        tasks.addLast(new Task<>(CompletableFuture.supplyAsync(work, threads), inOrder, discard, size));
         bytes += size;
         while (tasks.size() > mostFrames || bytes > MOST_BYTES) {
             finishOldest();
@@ -100,6 +108,7 @@ final class FramePipeline implements AutoCloseable {
         } catch (ExecutionException e) {
             throw Failures.causeOf(e);
         } catch (InterruptedException e) {
+            tasks.addFirst(task);
             Thread.currentThread().interrupt();
             throw new CancellationException("interrupted");
         }
@@ -111,5 +120,7 @@ final class FramePipeline implements AutoCloseable {
     public void close() {
         threads.shutdown();
         Uninterruptibles.awaitTerminationUninterruptibly(threads);
+        tasks.forEach(Task::drop);
+        tasks.clear();
     }
 }

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.imageio.stream.MemoryCacheImageOutputStream;
@@ -189,14 +190,16 @@ final class LabelStudioExport {
                                 task(NODES.objectNode().put("image", url), masks)
                                         .toString());
                     };
-                    pipeline.add(video, encoding, result -> {
+                    Consumer<EncodedFrame> writing = result -> {
                         writer.add(result.planes());
                         try {
                             json.writeRawValue(result.task());
                         } catch (IOException e) {
                             throw FlowCutException.storage(IMAGES, "cannot be written: " + e.getMessage(), e);
                         }
-                    });
+                    };
+                    pipeline.add(
+                            video, encoding, writing, result -> result.planes().close());
                 }
                 pipeline.finish();
             }

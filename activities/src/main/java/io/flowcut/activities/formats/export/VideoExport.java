@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.bytedeco.opencv.opencv_core.Mat;
 
 /** A video to look at: the frames with coloured masks and the numbers and classes of their tracks. */
 final class VideoExport {
@@ -45,7 +46,8 @@ final class VideoExport {
                             video,
                             () -> writer.planes(
                                     paint(image.get().resized(video.width(), video.height()), seen.in(frame), classes)),
-                            writer::add);
+                            writer::add,
+                            Mat::close);
                 }
                 pipeline.finish();
             }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.objects.LabelMap;
@@ -95,6 +97,23 @@ class ExportTest {
         assertThat(first.get("video").asText()).isEqualTo("bear");
         assertThat(first.get("size").get(0).asInt()).isEqualTo(HEIGHT);
         assertThat(first.get("counts").asText()).isNotEmpty();
+    }
+
+    @Test
+    void resultsThatAreStillPendingAreFreed() {
+        LabelledDataset dataset = open("masks");
+        Export export = new Export(dataset, DiskFiles.FAST, Location.of(folder), 1, TableOptions.NONE, reader -> 0);
+        List<String> written = new ArrayList<>();
+        List<String> freed = new ArrayList<>();
+
+        try (FramePipeline pipeline = new FramePipeline(export)) {
+            pipeline.add(dataset.videos().get(0), () -> "first", written::add, freed::add);
+            pipeline.finish();
+            pipeline.add(dataset.videos().get(0), () -> "second", written::add, freed::add);
+        }
+
+        assertThat(written).containsExactly("first");
+        assertThat(freed).containsExactly("second");
     }
 
     @Test
