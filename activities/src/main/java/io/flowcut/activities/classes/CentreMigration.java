@@ -88,25 +88,18 @@ final class CentreMigration {
         }
     }
 
-    /**
-     * The new centres of those clusters that still have tracks.
-     *
-     * @throws FlowCutException of type BadInput when no video of such a cluster can be read
-     */
-    List<Prototype> centres(List<Prototype> earlier, Object collection) {
+    /** The new centres of those clusters that still have tracks in a readable video. */
+    Centres centres(Centres earlier) {
         List<Prototype> centres = new ArrayList<>();
-        for (String name : earlier.stream()
-                .map(Prototype::name)
-                .filter(name -> inUse.isEmpty() || inUse.contains(name))
-                .toList()) {
-            if (!members.containsKey(name)) {
-                throw FlowCutException.badInput(
-                        collection,
-                        "its clusters were fitted with the network of another release, and no video of " + name
-                                + " can be read to compute its centre again; restore one, or label into a new output");
+        List<String> lost = new ArrayList<>(earlier.lost());
+        for (Prototype centre : earlier.prototypes()) {
+            String name = centre.name();
+            if (members.containsKey(name)) {
+                centres.add(new Prototype(name, true, Embedding.mean(members.get(name))));
+            } else if (inUse.isEmpty() || inUse.contains(name)) {
+                lost.add(name);
             }
-            centres.add(new Prototype(name, true, Embedding.mean(members.get(name))));
         }
-        return centres;
+        return new Centres(centres, encoder.identity(), lost);
     }
 }

@@ -1,15 +1,16 @@
 package io.flowcut.activities.classes;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.JsonLines;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.classes.Classifier.Prototype;
 import io.flowcut.activities.models.encoder.Encoder;
 import io.flowcut.activities.objects.Embedding;
+import io.flowcut.activities.output.KeptCentres;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.video.FrameSource;
@@ -53,21 +54,19 @@ public record TrackClusters(
     private static final int RESTARTS = 10;
     private static final int ITERATIONS = 50;
 
-    /** @param encoder identifies the weights that computed them; absent where an earlier release stored them */
-    @JsonIgnoreProperties(ignoreUnknown = true)
-    private record Centres(
-            List<Prototype> prototypes, @Nullable String encoder) {}
-
     /** The same outcomes with named tracks. Videos are in memory one page at a time, and another attempt goes on with the next page. */
     public ArtifactRef process(ClusterRequest request, StepProgress progress) {
         PipelineConfig config = request.config();
         TrackNaming naming = new TrackNaming(store, config, progress);
-        List<Prototype> centres = givenCentres(store, config)
-                .map(given -> comparable(given, request.output(), progress))
-                .orElseGet(() -> fit(
+        Centres given = givenCentres(store, config)
+                .map(earlier -> comparable(earlier, request.output(), progress))
+                .orElseGet(() -> new Centres(List.of(), encoder.identity(), List.of()));
+        List<Prototype> centres = given.prototypes().isEmpty()
+                ? fit(
                         sample(request.outcomes(), naming, progress),
-                        config.classes().clusters()));
-        ArtifactRef stored = StoredJson.write(store, new Centres(centres, encoder.identity()));
+                        config.classes().clusters())
+                : given.prototypes();
+        ArtifactRef stored = StoredJson.write(store, new Centres(centres, encoder.identity(), given.lost()));
         Classifier classifier = new Classifier(centres, 0, -1);
         return new Outcomes(store)
                 .replace(
@@ -76,24 +75,37 @@ public record TrackClusters(
                         progress);
     }
 
-    private List<Prototype> comparable(ArtifactRef given, @Nullable String output, StepProgress progress) {
+    private Centres comparable(ArtifactRef given, @Nullable String output, StepProgress progress) {
         Centres centres = StoredJson.read(store, given, Centres.class);
         if (encoder.identity().equals(centres.encoder())) {
-            return centres.prototypes();
+            return centres;
         }
         if (output == null) {
             // The job then starts again, and names its output.
             throw FlowCutException.lost(given.uri(), "these cluster centres were computed by another network", null);
         }
+        String key = StepKey.of("migrated centres", 1)
+                .input(given)
+                .input(encoder.identity())
+                .hex();
+        Centres migrated =
+                StoredJson.find(store, key, Centres.class).orElseGet(() -> migrate(centres, output, progress));
+        // If no video could be read, their disk may be back the next time.
+        if (!migrated.prototypes().isEmpty()) {
+            KeptCentres.keep(store, output, StoredJson.keep(store, key, migrated));
+        }
+        return migrated;
+    }
+
+    private Centres migrate(Centres earlier, String output, StepProgress progress) {
         CentreMigration migration =
                 new CentreMigration(store, encoder, videos, progress.tally("earlier tracks embedded"));
-        Location collection = Location.of(OutputManifest.published(output));
-        published.accept(collection, video -> {
+        published.accept(Location.of(OutputManifest.published(output)), video -> {
             if (video.origin().orElseThrow().clustered()) {
                 migration.add(video);
             }
         });
-        return migration.centres(centres.prototypes(), collection);
+        return migration.centres(earlier);
     }
 
     /** The video with the embeddings of this encoder. It has others if it was finished before an upgrade. */
@@ -124,6 +136,13 @@ public record TrackClusters(
                 // TrackNaming lists them second. A video that was restored from its labels has no sources.
                 .filter(sources -> sources.length > 1)
                 .flatMap(sources -> store.present(sources[1]));
+    }
+
+    /** The collection's clusters that the tracks of a clustered video could not join, because their centres were lost when the network changed. */
+    public static List<String> lostClusters(ArtifactStore store, VideoResult video) {
+        return centresOf(store, video)
+                .map(stored -> StoredJson.read(store, stored, Centres.class).lost())
+                .orElse(List.of());
     }
 
     private static List<Prototype> fit(List<Embedding> sample, int clusters) {

@@ -64,6 +64,9 @@ public final class CollectionMerge {
     /** The videos with the same content that were replaced although it is not recorded whether their request has changed. */
     private final List<String> unrecorded = new ArrayList<>();
 
+    /** The clusters that the job's tracks could not join. */
+    private List<String> lostClusters = List.of();
+
     private int end;
     private int added;
     private int replaced;
@@ -157,7 +160,13 @@ public final class CollectionMerge {
         Supplier<Set<String>> taken = Suppliers.memoize(() -> idsOf(ofTheJob))::get;
         forEach(ofTheJob, video -> withOwnId(video, taken), outcome -> {
             outcome.failure().ifPresent(failures::add);
-            outcome.result().ifPresent(video -> add(video, confirmed));
+            outcome.result().ifPresent(video -> {
+                // All videos of a job have the same centres.
+                if (added + replaced == 0 && config.classes().clusters() > 0) {
+                    lostClusters = TrackClusters.lostClusters(store, video);
+                }
+                add(video, confirmed);
+            });
         });
         if (!confirmed.isEmpty()) {
             for (VideoResult video : new Outcomes(store).labelled(merged.flush())) {
@@ -344,6 +353,12 @@ public final class CollectionMerge {
                     Warning.OTHER_CLUSTERS,
                     "the new tracks were clustered separately, so the cluster names do not match those"
                             + " of the earlier videos"));
+        } else if (!lostClusters.isEmpty()) {
+            warnings.add(Warning.ofOutput(
+                    Warning.OTHER_CLUSTERS,
+                    "no video of " + String.join(", ", lostClusters)
+                            + " could be read when the network changed, so new tracks of that kind may get other"
+                            + " cluster names than the earlier ones"));
         }
         return warnings;
     }

@@ -383,7 +383,7 @@ public final class VideoIdentities implements KnownVideos.Published {
                     Video video = byId.get(input.videoId());
                     return !(comparable
                             && video != null
-                            && video.request().equals(origins.request(input))
+                            && origins.isRequestFor(video.request(), input)
                             && isUntouched(video));
                 })
                 .toList();

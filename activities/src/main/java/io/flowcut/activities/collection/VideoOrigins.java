@@ -59,12 +59,12 @@ public final class VideoOrigins {
         Provenance method = Provenance.of(config);
         String labelledBy = (source.prompts().isPresent() ? method.withPrompts() : method).toString();
         String file = state(Location.of(source.uri()), VideoIndex.of(video.info(), store));
-        return video.with(new VideoOrigin(labelledBy, settings, request(source), file, Optional.empty()));
+        return video.with(new VideoOrigin(labelledBy, settings, request(ofTheJob, source), file, Optional.empty()));
     }
 
-    /** As {@link VideoOrigin#request}. */
-    String request(VideoSource video) {
-        return request(ofTheJob, video);
+    /** Whether a recorded {@link VideoOrigin#request} is the one that this job has for a video. */
+    boolean isRequestFor(String recorded, VideoSource video) {
+        return recorded.equals(request(ofTheJob, video)) || recorded.equals(request(ofNoDavis, video));
     }
 
     private static String request(String job, VideoSource video) {
@@ -84,7 +84,7 @@ public final class VideoOrigins {
                     .equals(part(now));
             Optional<VideoSource.Choice> choice = samePart ? before.choice() : now.choice();
             VideoSource video = new VideoSource(now.videoId(), before.uri(), now.frameList(), choice, now.prompts());
-            return List.of(request(video), request(ofNoDavis, video)).contains(earlier.request());
+            return isRequestFor(earlier.request(), video);
         }
         // Releases up to 0.6.0 recorded only the settings, and the first ones kept tracks of any score by default.
         Map<String, Object> recorded = new TreeMap<>(earlier.settings());

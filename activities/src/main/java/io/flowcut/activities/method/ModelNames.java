@@ -38,14 +38,15 @@ public final class ModelNames {
         return registered(folder).orElseGet(() -> endOfPath(folder));
     }
 
-    /** Every training run writes {@code model}, and every self-training job {@code training/model}, so the folder above these is named too. */
+    /**
+     * Every training run writes {@code model}, so the folder above it is named too. For self-training that is always {@code training}, so its labels do
+     * not depend on the name of its output.
+     */
     private static String endOfPath(String folder) {
         List<String> parts = Splitter.on('/').omitEmptyStrings().splitToList(folder);
         int first = Math.max(0, parts.size() - 1);
-        for (String usual : List.of("model", "training")) {
-            if (first > 0 && parts.get(first).equals(usual)) {
-                first--;
-            }
+        if (first > 0 && parts.get(first).equals("model")) {
+            first--;
         }
         // A space could be read as a part of the separator between two methods.
         return String.join("/", parts.subList(first, parts.size())).replace(' ', '_');

@@ -17,7 +17,7 @@ class ModelNamesTest {
     @ParameterizedTest
     @CsvSource({
         "/home/me/out/mice/model, mice/model",
-        "s3://bucket/loop/training/model/, loop/training/model",
+        "s3://bucket/loop/training/model/, training/model",
         "/models/mice-2, mice-2",
         "/out/cats and dogs/model, cats_and_dogs/model",
         "model, model"

@@ -4,6 +4,7 @@ import io.flowcut.activities.base.storage.Garbage;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.GcRoots;
+import io.flowcut.activities.output.KeptCentres;
 import io.flowcut.activities.output.KeptInputs;
 import io.flowcut.activities.output.KeptScans;
 import io.flowcut.activities.output.OutputFormat;
@@ -95,13 +96,14 @@ final class GcCommand extends BaseCommand {
                     .filter(given -> output.map(uri -> isSame(given, uri))
                             .orElseGet(() -> Stream.of(
                                             KeptInputs.id(Location.of(given).uri()),
+                                            KeptCentres.id(Location.of(given).uri()),
                                             KeptScans.id(Location.of(given).uri()))
                                     .anyMatch(key::equals)))
                     .toList();
             unknown.removeAll(named);
             if (named.isEmpty()) {
                 kept.add(manifest);
-                if (!KeptInputs.isId(key) && !GcRoots.isProvisional(key)) {
+                if (!KeptInputs.isId(key) && !KeptCentres.isId(key) && !GcRoots.isProvisional(key)) {
                     runs.add(key);
                 }
             } else if (!dryRun) {

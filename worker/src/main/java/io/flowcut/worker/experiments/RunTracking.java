@@ -9,6 +9,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.output.Estimate;
+import io.flowcut.activities.training.experiments.ModelOrigin;
 import io.flowcut.activities.training.experiments.OutputOutbox;
 import io.flowcut.activities.training.experiments.TrackedWorkflow;
 import io.flowcut.mlflow.Pushed;
@@ -37,7 +38,6 @@ public final class RunTracking {
 
     static final String ESTIMATE = "estimate";
     static final Map<String, String> LABELLING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut label");
-    private static final Map<String, String> TRAINING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut train");
     private static final Logger log = LoggerFactory.getLogger(RunTracking.class);
 
     private final Tracking tracking;
@@ -144,7 +144,7 @@ public final class RunTracking {
             return List.of();
         }
         try (AnyFiles files = new AnyFiles(storage.options(""))) {
-            return OutputOutbox.lastRun(files, Location.of(model).parent(), TRAINING)
+            return OutputOutbox.lastRun(files, Location.of(model).parent(), ModelOrigin.TRAINING)
                     .map(run -> tracking.impatient().registeredBy(run.experiment(), run.key()))
                     .orElse(List.of());
         } catch (TrackingException e) {

@@ -95,7 +95,6 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
 
     @Override
     public Validation validate(Path model, String dataset, TrainingConfig config, Runnable alive) {
-        requireUsable(model);
         try (ModelRuntime runtime = runtime(config);
                 Lease<InstanceModel> loaded =
                         networks(runtime).trained().find(model.toString()).open();
@@ -122,7 +121,6 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
     @Override
     public TrainingData nextLabels(
             Path model, TrainingData dataset, TrainingConfig config, String output, Runnable alive) {
-        requireUsable(model);
         try (ModelRuntime runtime = runtime(config);
                 AssembledDataset data = AssembledDataset.open(dataset.uri(), storage)) {
             LabelSelector selector = new LabelSelector(predictor(model, runtime), storage, config.rounds());
@@ -140,7 +138,8 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
     }
 
     /** An earlier release exported models without their objectness network. A training run that it began then starts again. */
-    private static void requireUsable(Path model) {
+    @Override
+    public void requireUsable(Path model) {
         if (ModelDescription.read(model).lacksObjectness(model)) {
             throw FlowCutException.lost("the model", "was trained on the objectness network of another release", null);
         }

@@ -149,25 +149,48 @@ class ReleasedNetworksTest extends CommandTest {
                 .toList();
     }
 
-    @Test
-    void newTracksAreSortedIntoTheReleasesClustersAsLongAsTheseHaveVideos() throws Exception {
-        Path bright = clip("day1/bright", 220);
-        Path dark = clip("day1/dark", 110);
+    /** Returns the classes of the videos "bright" and "dark" in the folder "day1". The folder "day2" has similar ones, "a" and "b". */
+    private List<List<Integer>> clusterWithTheRelease() throws Exception {
+        clip("day1/bright", 220);
+        clip("day1/dark", 110);
+        clip("day2/a", 216);
+        clip("day2/b", 114);
         runRelease("label", path("day1"), "--out", path("out"), "--clusters=2");
-        List<List<Integer>> before = List.of(classes("bright"), classes("dark"));
-        assertThat(before).containsExactlyInAnyOrder(List.of(1), List.of(2));
-        Files.copy(bright, Files.createDirectory(folder.resolve("day2")).resolve("a.mp4"));
-        Path away = Files.move(dark, folder.resolve("away.mp4"));
-        String[] append = {"label", path("day2"), "--out", path("out"), "--clusters=2", "--append"};
+        List<List<Integer>> classes = List.of(classes("bright"), classes("dark"));
+        assertThat(classes).containsExactlyInAnyOrder(List.of(1), List.of(2));
+        return classes;
+    }
 
-        assertThat(run(append)).isOne();
-        assertThat(err.toString())
-                .contains("no video of cluster-" + before.get(1).get(0) + " can be read");
-        Files.copy(Files.move(away, dark), folder.resolve("day2/b.mp4"));
-        succeed(append);
+    private void append(String videos) {
+        succeed("label", path(videos), "--out", path("out"), "--clusters=2", "--append");
+    }
+
+    @Test
+    void theReleasesClustersOutliveTheirVideosAfterAnAppendWithoutNewOnes() throws Exception {
+        List<List<Integer>> before = clusterWithTheRelease();
+        append("day1");
+        succeed("gc", path("out"), "--older-than=0");
+        Files.delete(folder.resolve("day1/bright.mp4"));
+        Files.delete(folder.resolve("day1/dark.mp4"));
+
+        append("day2");
 
         assertThat(List.of(classes("bright"), classes("dark"))).isEqualTo(before);
         assertThat(List.of(classes("a"), classes("b"))).isEqualTo(before);
+        assertThat(json("out/run.json").toString()).doesNotContain("otherClusters");
+    }
+
+    @Test
+    void aClusterOfTheReleaseWithoutVideosIsLeftOutWithAWarning() throws Exception {
+        List<List<Integer>> before = clusterWithTheRelease();
+        Files.delete(folder.resolve("day1/dark.mp4"));
+        Files.delete(folder.resolve("day2/b.mp4"));
+
+        append("day2");
+
+        assertThat(List.of(classes("a"), classes("dark"))).isEqualTo(before);
+        assertThat(json("out/run.json").toString())
+                .contains("no video of cluster-" + before.get(1).get(0) + " could be read");
     }
 
     @Test
@@ -179,5 +202,6 @@ class ReleasedNetworksTest extends CommandTest {
         succeed("label", path("day1"), "--out", path("out"), "--set=features.model=no-davis", "--append");
         assertThat(masks("out")).isEqualTo(before);
         assertThat(json("out/run.json").at("/appended/replaced").asInt(-1)).isZero();
+        assertThat(json("out/run.json").get("steps").findValuesAsText("step")).doesNotContain("flow", "background");
     }
 }

@@ -227,8 +227,9 @@ class UnattendedJobsTest {
             JsonNode verdict = Json.COMPACT
                     .readTree(cluster.out().resolve("comparison.json").toFile())
                     .path("verdict");
-            assertThat(second.get("check/score"))
-                    .isEqualTo(verdict.path("score").asText());
+            // The verdict is rounded to three decimals, and the metric is not.
+            assertThat(verdict.path("score").doubleValue())
+                    .isEqualTo(Math.round(1000 * Double.parseDouble(second.get("check/score"))) / 1000.0);
             assertThat(second.get(DESCRIPTION)).startsWith("**The model").contains("The job took");
 
             String training = succeed(

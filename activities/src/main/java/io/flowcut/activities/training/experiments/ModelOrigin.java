@@ -24,7 +24,8 @@ public final class ModelOrigin {
     /** The tag of runs and model versions that states the terms of use of their model. */
     static final String TERMS_TAG = "flowcut.terms";
 
-    private static final Map<String, String> TRAINING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut train");
+    /** The tags by which training runs are found. */
+    public static final Map<String, String> TRAINING = Map.of(OutputOutbox.COMMAND_TAG, "flowcut train");
 
     private ModelOrigin() {}
 

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Trains the instance network of the open set for {@code tools/models/make_shipped.py}. It is the default model from random weights, but without the
+ * Trains the shipped instance network for {@code tools/models/make_shipped.py}. It is the default model from random weights, but without the
  * augmentation of {@code flowcut train}, which would paste the half-hidden objects of the composites as whole ones.
  */
 public final class InstanceTrainer {
