@@ -57,7 +57,7 @@ class PartWriterTest {
 
     /** Of a size at which the chunks that are looked up together do not fit into memory together. */
     @Test
-    void theRecordsAreReadBackInOrderWithTwoRequestsAChunk() {
+    void theRecordsAreReadBackInOrderWithOneRequestAChunk() {
         write(6, 40_000);
         int before = store.reads();
 
@@ -66,7 +66,7 @@ class PartWriterTest {
                 assertThat(ByteBuffer.wrap(records.next()).getInt()).isEqualTo(t);
             }
         }
-        // Beyond the 89 chunks, it looks up half as many more.
-        assertThat(store.reads() - before).isBetween(2 * 89, 2 * 89 + 45);
+        // This process knows the keys that it has written. Beyond the 89 chunks, it looks up at most half as many.
+        assertThat(store.reads() - before).isBetween(89, 89 + 45);
     }
 }

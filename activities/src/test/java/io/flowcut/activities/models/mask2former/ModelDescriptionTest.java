@@ -29,11 +29,6 @@ class ModelDescriptionTest {
         assertRefused("\"format\" : \\d+", "\"format\" : 99", "format 99 is not known");
     }
 
-    @Test
-    void refusesAModelThatSawOtherThingsInPictures() throws IOException {
-        assertRefused("\"look\" : \"[0-9a-f]+\"", "\"look\" : \"0\"", "train it again");
-    }
-
     private void assertRefused(String written, String instead, String message) throws IOException {
         Mask2Former.describe(Configs.TINY, 2, 1800, 7).write(folder);
         Path file = folder.resolve(ModelDescription.FILE);

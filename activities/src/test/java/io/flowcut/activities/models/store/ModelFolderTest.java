@@ -107,7 +107,7 @@ class ModelFolderTest {
             value = {
                 "\"kind\" : \"features\"|\"kind\" : \"masks\"|not one of the values accepted for Enum class",
                 "\"model.pt\"|\"../model.pt\"|not a file name",
-                "\"name\" : \"vit\"|\"name\" : \"a/b\"|name: a/b is none",
+                "\"name\" : \"vit\"|\"name\" : \"a/b\"|name: a/b is not valid",
                 "\"patch\" : 8|\"patch\" : 0|patch and dimension",
                 "\"patch\" : 8|\"patch\" : 257|patch and dimension must be at most 256",
                 "\"dimension\" : 48|\"dimension\" : 2000000000|patch and dimension must be at most",
