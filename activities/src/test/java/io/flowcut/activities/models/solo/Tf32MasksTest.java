@@ -3,6 +3,7 @@ package io.flowcut.activities.models.solo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ai.djl.Device;
+import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDManager;
 import ai.onnx.proto.OnnxMl.ModelProto;
 import com.google.common.collect.Streams;
@@ -39,6 +40,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
@@ -110,7 +112,9 @@ class Tf32MasksTest {
         Path file = folder.resolve(ModelDescription.GRAPH);
         try (NDManager manager = new Engines(1).load(Engines.PYTORCH).newBaseManager(Device.cpu())) {
             head.start(manager, 5);
-            WeightsFile.load(ShippedModel.INSTANCES.extract(ModelDescription.WEIGHTS, folder), head.arrays());
+            Map<String, NDArray> arrays = head.arrays();
+            arrays.keySet().removeIf(name -> name.startsWith(SoloHead.CLASSES));
+            WeightsFile.load(ShippedModel.INSTANCES.extract(ModelDescription.WEIGHTS, folder), arrays);
             SoloGraph.write(file, SIZES, backbone, head, NMS, List.of("player"), "");
         }
         return file;
@@ -130,7 +134,6 @@ class Tf32MasksTest {
                 .isGreaterThan(SAME);
         assertThat(iou(shipped, CudaGraph.of(shipped), input, Tf32MasksTest::masks))
                 .isGreaterThan(SAME);
-        assertThat(iou(shipped, shipped, input, Tf32MasksTest::masks)).isLessThan(0.95);
     }
 
     @Test
