@@ -1,5 +1,6 @@
 """The first blocks of DINOv2 (Oquab and others, 2024), as the shipped networks and their training use them."""
 
+import hashlib
 from collections.abc import Callable
 from pathlib import Path
 
@@ -102,6 +103,24 @@ class Dinov2(nn.Module):
         # bfloat16 takes less than half of the time where the CPU has it, and much longer elsewhere.
         with torch.autocast("cpu", torch.bfloat16, enabled=torch.cpu._is_avx512_bf16_supported()):
             return self.blocks(x)[0, 1:].reshape(rows, columns, -1).half()
+
+
+class StoringDinov2(Dinov2):
+    """Keeps the tokens of each image in a folder, since every round of self-training sees the same frames."""
+
+    def __init__(self, checkpoint: Path, blocks: int, folder: Path) -> None:
+        super().__init__(checkpoint, blocks)
+        self.folder = folder
+        folder.mkdir(parents=True, exist_ok=True)
+
+    def tokens(self, image: np.ndarray, rows: int, columns: int) -> Tensor:
+        digest = hashlib.sha256(image.tobytes()).hexdigest()
+        file = self.folder / f"{digest}-{len(self.blocks)}-{rows}x{columns}"
+        if not file.exists():
+            partial = self.folder / "partial"
+            torch.save(super().tokens(image, rows, columns), partial)
+            partial.rename(file)
+        return torch.load(file)
 
 
 def of_block(weights: dict[str, Tensor], number: int) -> dict[str, Tensor]:

@@ -19,6 +19,8 @@ CUES = ("found", "graph", "behind", "moving", "speed", "followed", "found beside
 WIDTHS = 16, 32, 48, 48  # numbers a pixel, at the full size and at a half, a quarter and an eighth of it
 SIDE = 80  # of the pieces that it learns from
 BATCH = 12
+# The shares of the crops whose objectness is right, weak, absent and too high, each with the least and the greatest change of its log-odds.
+UNFAMILIAR = (0.78, 0, 0), (0.13, -1, -3), (0.05, -5, -8), (0.04, 1, 2)
 
 
 def layer(inputs: int, outputs: int, side: int = 3, stride: int = 1, apart: int = 1) -> nn.Sequential:
@@ -84,8 +86,25 @@ class Clip(NamedTuple):
         return cues[top:top + SIDE, left:left + SIDE][:, ::side], truth[top:top + SIDE, left:left + SIDE][:, ::side]
 
 
+def unfamiliar(look: torch.Tensor) -> torch.Tensor:
+    """Lowers the log-odds of objectness in a whole crop or in parts of it, and raises them in a few crops.
+
+    The objectness head has learned from the objects of the generated clips. It gives far less to a kind that it has not seen,
+    and sometimes nothing, but seldom as little as to the background.
+    """
+    count = len(look)
+    kind = torch.multinomial(torch.tensor([share for share, _, _ in UNFAMILIAR]), count, replacement=True)
+    _, least, most = torch.tensor(UNFAMILIAR)[kind].T
+    parts = F.interpolate(torch.randn(count, 1, 3, 3), look.shape[1:], mode="bicubic")[:, 0]
+    where = (0.5 + parts + 9 * (torch.rand(count, 1, 1) < 0.5)).clamp(0, 1)
+    change = (least + (most - least) * torch.rand(count))[:, None, None] * where
+    changed = 2 * (((look + 1) / 2).clamp(0.002, 0.95).logit() + change).sigmoid() - 1
+    # An objectness of 0 means that the flow has brought none.
+    return torch.where((change == 0) | (look == 0), look, changed)
+
+
 def varied(cues: torch.Tensor) -> torch.Tensor:
-    """In other colours, and some with a look that does not know the object: the look has seen those of the generated clips."""
+    """In other colours, and with the objectness of unknown kinds."""
     count = len(cues)
     angle = 2 * torch.pi * torch.rand(count) * (torch.rand(count) < 0.5)
     light, a, b, look = (CUES.index(name) for name in ("L", "a", "b", "look"))
@@ -93,9 +112,9 @@ def varied(cues: torch.Tensor) -> torch.Tensor:
     mix[:, a, a], mix[:, a, b], mix[:, b, a], mix[:, b, b] = angle.cos(), angle.sin(), -angle.sin(), angle.cos()
     mix[:, :, light:] *= 0.7 + 0.6 * torch.rand(count, 1, 3)
     shift[:, :, light:] = 0.08 * torch.randn(count, 1, 3)
-    known = torch.where(torch.rand(count) < 0.2, 0.3 + 0.7 * torch.rand(count), 1)
-    mix[:, look, look], shift[:, 0, look] = known, known - 1
-    return torch.baddbmm(shift, cues.flatten(1, 2).float(), mix / 127).reshape(cues.shape)
+    shown = torch.baddbmm(shift, cues.flatten(1, 2).float(), mix / 127).reshape(cues.shape)
+    shown[..., look] = unfamiliar(shown[..., look])
+    return shown
 
 
 def loss(logits: torch.Tensor, objects: torch.Tensor, known: torch.Tensor) -> torch.Tensor:

@@ -29,7 +29,7 @@ import self_training
 import shots
 import train_fusion
 from context import Context
-from dinov2 import Dinov2
+from dinov2 import Dinov2, StoringDinov2
 from export_shipped import SHIPPED, Heads
 
 CHECKOUT = Path(__file__).resolve().parents[2]
@@ -64,9 +64,7 @@ class Recipe:
         labels = self.labels("labels-2", [heads], WITHOUT_TILES, "instances.without=fusion")
         heads = self.stage("heads-2", partial(self.train_heads, labels))
 
-        clips = self.stage("fusion-clips", partial(self.write_clips, labels, heads))
-        cues = self.stage("fusion-cues", lambda out: self.java([heads], CUES_WRITER, clips / "images", out))
-        fusion = self.stage("fusion", lambda out: export_shipped.export_fusion(train_fusion.train(clips, cues), out))
+        fusion = self.fusion("fusion", labels, heads, heads)
 
         labels = self.labels("labels-3", [heads, fusion], WITHOUT_TILES)
         heads = self.stage("heads-3", partial(self.train_heads, labels))
@@ -75,10 +73,17 @@ class Recipe:
         dataset = self.stage("crowds-dataset", partial(self.assemble, images))
         instances = self.stage("instances", partial(self.train_instances, dataset, heads))
 
-        heads = self.stage("last-heads", partial(self.finish_heads, labels, heads, instances))
+        last_heads = self.stage("last-heads", partial(self.finish_heads, labels, heads, instances))
+        fusion = self.fusion("last-fusion", labels, heads, last_heads)
 
-        self.using([heads, fusion, instances])
+        self.using([last_heads, fusion, instances])
         return self.out / "networks/model"
+
+    def fusion(self, name: str, labels: Path, objects: Path, heads: Path) -> Path:
+        """Trains a fusion network on clips of one round's objects, with the cues that these heads give."""
+        clips = self.stage(f"{name}-clips", partial(self.write_clips, labels, objects))
+        cues = self.stage(f"{name}-cues", lambda out: self.java([heads], CUES_WRITER, clips / "images", out))
+        return self.stage(name, lambda out: export_shipped.export_fusion(train_fusion.train(clips, cues), out))
 
     def stage(self, name: str, write: Callable[[Path], None], resumes: bool = False) -> Path:
         """Has a folder written, unless that was done before. Only FlowCut can resume a stage that it began."""
@@ -132,7 +137,7 @@ class Recipe:
         )
 
     def backbone(self) -> Dinov2:
-        return Dinov2(self.dinov2, export_shipped.BLOCKS)
+        return StoringDinov2(self.dinov2, export_shipped.BLOCKS, self.out / "tokens")
 
     def train_heads(self, labels: Path, out: Path) -> None:
         heads = self_training.learn(self.footage, labels, self.backbone())

@@ -101,7 +101,7 @@ def weighted(one: Example, expected: Tensor) -> Example:
     return one._replace(weight=counts * (1 - (1 - one.label) * (1.5 * expected).clamp(max=1)))
 
 
-def train(examples: list[Example], steps: int) -> PatchHead:
+def train(examples: list[Example], steps: int, dropout: float = DROPOUT) -> PatchHead:
     torch.manual_seed(0)
     tokens = torch.cat([one.tokens for one in examples])
     labels = torch.cat([one.label for one in examples])
@@ -110,7 +110,7 @@ def train(examples: list[Example], steps: int) -> PatchHead:
     chances = torch.cat([one.chances() for one in examples])
     batches = torch.multinomial(chances, steps * BATCH, replacement=True).split(BATCH)
     # Drawing the dropout anew would take most of the time of a step.
-    dropouts = F.dropout(torch.ones(8 * BATCH, tokens.shape[1]), DROPOUT)
+    dropouts = F.dropout(torch.ones(8 * BATCH, tokens.shape[1]), dropout)
 
     def loss(step: int) -> Tensor:
         first = int(torch.randint(len(dropouts) - BATCH, ()))

@@ -43,7 +43,7 @@ class Scene:
         for _ in range(0 if close else self.choice.choice((0, 1, 2, 3))):
             self.add_parked()
         for _ in range(0 if whole else self.choice.choice((1, 2) if close else (1, 1, 2, 2, 3))):
-            self.add_object(self.between(90, 190) if close else self.between(20, 120))
+            self.add_object(self.between(90, 190) if close or self.happens(0.15) else self.between(20, 120))
         for _ in range(self.choice.choice((0, 0, 0, 0, 1, 2))):
             self.add_scenery()
 

@@ -20,15 +20,19 @@ from shots import Frame, Shot, spread
 # The frames of each shot that the heads learn from, and how many times as many are searched for whole objects.
 FRAMES = 3
 SEARCHED = 3
-COMPOSITES = 700
-# The share of them that the objectness head sees. More would make it worse on real frames.
-FOR_OBJECTNESS = 0.2
+# The composites of a round, and those of the heads that ship.
+COMPOSITES = 300
+LAST_COMPOSITES = 700
+# How many of them the objectness head sees. More would make it worse on real frames.
+FOR_OBJECTNESS = 140
 # Real frames show large objects better than composites do, so the embedding head sees each so many times as often.
 REAL_WEIGHT = 2
 OBJECTNESS_STEPS = 800
 EMBEDDING_STEPS = 1500
-# Dropout and wrong labels make the objectness head timid, so the logits of the one that ships are scaled and shifted.
-CONFIDENCE, BIAS = 1.6, 0.3
+# The context makes the last objectness head quick to learn. More steps or more dropout give it more false objects.
+LAST_STEPS, LAST_DROPOUT = 400, 0.4
+# Training shows objects more often than their share, so the logits are lowered. Furniture would get tracks otherwise.
+BIAS = -0.4
 # The instance network has seen the crowds of lower seeds, so its context would be too sure of them.
 LAST_SEEDS = 100_000
 
@@ -59,7 +63,7 @@ def learn(shots: list[Shot], labels: Path, backbone: Dinov2) -> Round:
         image, instances = Composer(material, seed).compose()
         seen = backbone.tokens(image, Composer.ROWS, Composer.COLUMNS)
         pairs.append(instance_embeddings.example(seen, instances))
-        if seed < FOR_OBJECTNESS * COMPOSITES:
+        if seed < FOR_OBJECTNESS:
             composed.append(objectness.example("composites", False, seen, instances > 0))
     for frame, seen in zip(frames, tokens, strict=True):
         pairs += REAL_WEIGHT * [instance_embeddings.example(seen, frame.instances)]
@@ -80,15 +84,16 @@ def finish(shots: list[Shot], labels: Path, backbone: Dinov2, last: Round, conte
     frames = [(shot, frame) for shot in shots for frame in spread(shot.frames(labels), FRAMES)]
     tokens = [backbone.tokens(frame.image, *objectness.grid(frame.image)) for _, frame in frames]
     with_context = [in_context(seen) for seen in tokens]
+    # What the checkers take for an object in an empty shot, such as a tree trunk, is a hard negative example.
     examples = [
-        one._replace(tokens=seen.flatten(0, 1))
-        for one, seen in zip(checked_examples(frames, tokens), with_context, strict=True)
+        one._replace(tokens=seen.flatten(0, 1), weight=one.weight.clamp(min=float(shot.is_empty)))
+        for (shot, _), one, seen in zip(frames, checked_examples(frames, tokens), with_context, strict=True)
     ]
     pairs = [
         instance_embeddings.example(seen, frame.instances)
         for frame, seen in zip(last.material.frames, with_context, strict=True)
     ]
-    for seed in range(COMPOSITES):
+    for seed in range(LAST_COMPOSITES):
         # Most are herds, since motion separates large objects by their embeddings. Tiles ask objectness about crowds.
         kind = Crowd if seed % 5 == 0 else Herd
         image, instances = kind(last.material, LAST_SEEDS + seed).compose()
@@ -97,10 +102,9 @@ def finish(shots: list[Shot], labels: Path, backbone: Dinov2, last: Round, conte
         if seed % 10 in (0, 1):
             examples.append(objectness.example("composites", False, seen, instances > 0))
 
-    confident = objectness.train(examples, OBJECTNESS_STEPS)
-    confident.output.weight.mul_(CONFIDENCE)
-    confident.output.bias.mul_(CONFIDENCE).add_(BIAS)
-    return Heads(last.objectness, confident, instance_embeddings.train(pairs, EMBEDDING_STEPS), context)
+    head = objectness.train(examples, LAST_STEPS, LAST_DROPOUT)
+    head.output.bias.add_(BIAS)
+    return Heads(last.objectness, head, instance_embeddings.train(pairs, EMBEDDING_STEPS), context)
 
 
 def checked_examples(frames: list[tuple[Shot, Frame]], tokens: list[Tensor]) -> list[objectness.Example]:

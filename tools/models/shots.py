@@ -10,6 +10,8 @@ import numpy as np
 from PIL import Image
 
 SOURCES = Path(__file__).with_name("sources.csv")
+# The words with which sources.csv describes objects in a background.
+STILL_OBJECTS = ("parked", "toy")
 
 
 class Frame(NamedTuple):
@@ -23,6 +25,8 @@ class Shot(NamedTuple):
     video: Path
     # Whether it shows nothing that moves by itself. Such a shot is never labelled, and all of it is a negative example.
     is_background: bool
+    # Whether it is a background without parked cars or toys, which look like the objects of other shots.
+    is_empty: bool = False
 
     @property
     def name(self) -> str:
@@ -54,11 +58,16 @@ def read_tracks(mask: Path) -> np.ndarray:
         return np.array(image)
 
 
+def described(video: Path, subject: str) -> Shot:
+    is_background = subject.startswith("background")
+    return Shot(video, is_background, is_background and not any(word in subject for word in STILL_OBJECTS))
+
+
 def listed(videos: Path, sources: Path = SOURCES) -> list[Shot]:
     """The shots that sources.csv credits. Other files of the folder are not used, since their licence is unknown."""
     with sources.open(newline="", encoding="utf-8") as lines:
         rows = list(csv.DictReader(lines))
-    shots = [Shot(videos / f"{row['name']}.mp4", row["subject"].startswith("background")) for row in rows]
+    shots = [described(videos / f"{row['name']}.mp4", row["subject"]) for row in rows]
     for shot in shots:
         if not shot.video.is_file():
             raise SystemExit(f"{shot.video}: no such file; {sources} says where it comes from")

@@ -109,7 +109,7 @@ class Model:
             raise ContractError("it has no function load(device, classes)")
         self.classes = list(declared or words)
         if not self.classes:
-            raise ContractError("it has no CLASSES, so --classes must give the words to look for")
+            raise ContractError("it has no CLASSES, so --classes must give the text prompts")
         self.blame(load)
         if may_use_cpu and torch_cannot_use(device):
             device = "cpu"

@@ -108,7 +108,7 @@ class SelfTrainingTest {
             assertThat(read(s3, "dataset/train.json").get("categories").findValuesAsText("name"))
                     .contains("box");
             assertThat(read(s3, "predicted/run.json").get("labelledBy").asText())
-                    .matches("model \\S+/training/model");
+                    .matches("model training/model");
             assertThat(read(s3, "predicted/run.json")
                             .findValue("fixed")
                             .get("count")

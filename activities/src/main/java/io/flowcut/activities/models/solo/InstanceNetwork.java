@@ -31,7 +31,7 @@ public final class InstanceNetwork {
     public static final double TALLEST_PATCH = 2;
 
     /** An instance with less objectness loses some of its score. The head alone takes shadows for objects. */
-    private static final double FULL_OBJECTNESS = 0.5;
+    private static final double FULL_OBJECTNESS = 0.3;
 
     /** Share of a mask below which a separate piece is left out. */
     private static final double SPECK = 0.06;

@@ -1,14 +1,11 @@
 package io.flowcut.activities.propose.foreground;
 
 import io.flowcut.activities.flow.FlowField;
-import io.flowcut.activities.flow.Ramp;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.propose.foreground.MotionEvidence.Evidence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.stream.DoubleStream;
-import java.util.stream.IntStream;
 
 /**
  * All that speaks for or against an object at each pixel of a shot, as {@link FusionNetwork} is shown it. The network learned from
@@ -28,12 +25,6 @@ final class Cues {
     /** Levels of L, a and b that an image has to each side of their middle, for the most part. */
     private static final float[] LEVELS = {128, 64, 64};
 
-    /** The objectness of the best moving tokens up to which the network knows nothing that moves in a shot, and from which it knows something. */
-    private static final double UNKNOWN = 0.1;
-
-    private static final double KNOWN = 0.4;
-    private static final double BEST = 0.99;
-
     private final ShotForeground shot;
     private final FlowField grid;
     private final AlongFlow along;
@@ -42,9 +33,6 @@ final class Cues {
     private final float[][] foundBeside;
     /** The speed of what moves in the shot, in cells a frame. */
     private final float usualSpeed;
-
-    /** From 0 to 1: how surely all that moves is of a kind that the objectness network does not know. */
-    private final float unknown;
 
     Cues(ShotForeground shot) {
         this.shot = shot;
@@ -56,18 +44,6 @@ final class Cues {
                 t -> PlaneFilter.resize(shot.objects()[t], shot.width(), shot.height(), 1, grid.width(), grid.height());
         foundBeside = along.carry(found, FOUND_FADING, 0);
         usualSpeed = usualSpeed();
-        unknown = (float) (1 - Ramp.of(bestMovingObjectness(shot.scores()), UNKNOWN, KNOWN));
-    }
-
-    private static double bestMovingObjectness(TokenScores scores) {
-        DoubleStream.Builder values = DoubleStream.builder();
-        for (int t = 0; t < scores.tokens().size(); t++) {
-            float[] objectness = scores.tokens().get(t).objectness();
-            float[] moving = scores.evidence().get(t).moving();
-            IntStream.range(0, objectness.length).filter(i -> moving[i] > 0.5f).forEach(i -> values.add(objectness[i]));
-        }
-        double[] sorted = values.build().sorted().toArray();
-        return sorted.length == 0 ? 1 : sorted[(int) (BEST * sorted.length)];
     }
 
     private float[] onGrid(float[] tokens) {
@@ -105,12 +81,11 @@ final class Cues {
         planes.add(scaled(shot.objects()[frame], 2, -1));
         planes.add(scaled(shot.scores().pixels(frame, shot.width(), shot.height()), 4 / 3f, -1));
         planes.add(shot.behind()[frame]);
-        float[] moving = shot.scores().resized(evidence.moving(), shot.width(), shot.height());
-        planes.add(moving);
+        planes.add(shot.scores().resized(evidence.moving(), shot.width(), shot.height()));
         planes.add(inPixels(shares(speeds(evidence), usualSpeed)));
         planes.add(inPixels(along.followed(frame)));
         planes.add(inPixels(foundBeside[frame]));
-        planes.add(undecidedWhereUnknown(objectness(frame), moving));
+        planes.add(objectness(frame));
         planes.add(colours.of(frame));
         for (int away : BESIDE) {
             planes.addAll(differences(frame, away));
@@ -127,19 +102,8 @@ final class Cues {
     }
 
     /** How much each pixel of a frame looks like an object, from -1 to 1; 0 where the flow brings no objectness. */
-    float[] objectness(int frame) {
+    private float[] objectness(int frame) {
         return inPixels(objectness[frame]);
-    }
-
-    /**
-     * Low objectness tells a wake or a shadow from the object beside it. In a shot without such an object it would erase all that moves, so it
-     * is raised there to 0, which means undecided.
-     */
-    private float[] undecidedWhereUnknown(float[] objectness, float[] moving) {
-        for (int i = 0; i < objectness.length; i++) {
-            objectness[i] = Math.max(objectness[i], unknown * moving[i] - 1);
-        }
-        return objectness;
     }
 
     /** The speed of each pixel against the camera, in cells a frame. */

@@ -16,8 +16,10 @@ public record Fusion(FusionNetwork network) {
     private static final float STILL = 0.1f;
 
     private static final float MOVING = 0.2f;
-    /** What a pixel that stands still gains where it surely looks like an object. */
-    private static final float GAINED = 0.15f;
+    /** How much surer the rules must be of a pixel that stands still, since objectness spreads beyond an object's outline. */
+    private static final float MARGIN = 0.35f;
+    /** The log-odds that a pixel gains where the rules are sure of it. The network underrates kinds that objectness does not know. */
+    private static final float AGREEMENT = 1;
     /** Share of a region that has to move, or be found by the rules. */
     private static final float BACKED = 0.25f;
 
@@ -38,10 +40,9 @@ public record Fusion(FusionNetwork network) {
         float[] objects = network.process(cues.of(frame), shot.width(), shot.height());
         float[] found = shot.objects()[frame];
         float[] speed = cues.speed(frame);
-        float[] objectness = cues.objectness(frame);
         for (int i = 0; i < objects.length; i++) {
             float still = Math.min(1, (MOVING - speed[i]) / (MOVING - STILL));
-            objects[i] = Math.max(objects[i], Math.min(still, found[i] + GAINED * Math.max(0, objectness[i])));
+            objects[i] = Math.max(combined(objects[i], found[i]), Math.min(still, found[i] - MARGIN));
         }
         byte[] inside = BinaryMask.likely(objects, shot.width(), shot.height()).pixels();
         int[] regions = PlaneFilter.regions(inside, shot.width(), shot.height());
@@ -54,5 +55,13 @@ public record Fusion(FusionNetwork network) {
             objects[i] = regions[i] > 0 && surplus[regions[i]] < 0 ? 0 : objects[i];
         }
         return objects;
+    }
+
+    private static float combined(float byNetwork, float byRules) {
+        if (byRules <= 0.5f) {
+            return byNetwork;
+        }
+        float raised = byNetwork * (float) Math.exp(AGREEMENT * Math.min(1, 2 * byRules - 1));
+        return raised / (raised + 1 - byNetwork);
     }
 }

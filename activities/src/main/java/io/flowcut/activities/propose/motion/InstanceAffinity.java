@@ -40,7 +40,7 @@ record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
     private static final double STILL = 0.1;
 
     /** Embedding distances: up to the first, points look like one object; beyond the second, they look no more like two. */
-    private static final double ALIKE = 2.2;
+    private static final double ALIKE = 1.9;
 
     private static final double UNLIKE = 10;
 
@@ -50,7 +50,7 @@ record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
     private static final double PRIOR_EMBEDDINGS = 20;
 
     /** The weights of the terms, rigidity having 1. */
-    private static final double APPEARANCE = 1.7;
+    private static final double APPEARANCE = 1.9;
 
     private static final double SEPARATION = 4.7;
     private static final double BREVITY = 2.7;
