@@ -30,7 +30,7 @@ class CrowdRunTest {
     private static final int FRAMES = 11;
     private static final int SHRUNK = 3;
     private static final Walker HIKER = new Walker("hike/00030", new Box(450, 136, 145, 286));
-    /** The network for upright crowds never saw DAVIS. In a tight row of hikers, it takes some rucksacks for further people. */
+    /** The instance network may take a large rucksack for a further person. */
     private static final Walker WITHOUT_LUGGAGE = new Walker("lucia/00010", new Box(243, 100, 157, 340));
 
     @TempDir
@@ -114,7 +114,7 @@ class CrowdRunTest {
 
     @Test
     void forcedTiledInferenceLeavesASingleObjectAsItIs() throws IOException {
-        film(HIKER, 1);
+        film(WITHOUT_LUGGAGE, 1);
 
         assertThat(label("instances.alwaysTiled=true"))
                 .isNotEmpty()

@@ -92,16 +92,29 @@ class FusionTest {
     /** Fails as well when the cues are no longer those that the network learned from. */
     @Test
     @Tag("slow")
-    void aTrainThatTheNetworkNeverSawIsFoundBetterThanByTheRules() throws IOException {
-        Path data = Golden.shared().resolve("data");
-        SeenShot shot =
-                SeenShot.of(SeenShot.sorted(data.resolve("unlabelled/train")).subList(0, 24));
-        List<Path> truth = SeenShot.sorted(data.resolve("unlabelled_truth/train"));
-        ShotForeground found = ShotForeground.of(
-                        shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, () -> {})
-                .orElseThrow();
+    void aSkaterThatTheNetworkNeverSawIsFoundBetterThanByTheRules() throws IOException {
+        ShotForeground found = foreground("davis/JPEGImages/480p/rollerblade");
+        List<Path> truth = files("davis/Annotations/480p/rollerblade");
         double byRules = overlap(found, found.objects(), truth);
-        assertThat(overlap(found, fusion.process(found), truth)).isGreaterThan(Math.max(0.75, byRules + 0.015));
+        assertThat(overlap(found, fusion.process(found), truth)).isGreaterThan(Math.max(0.75, byRules + 0.03));
+    }
+
+    @Test
+    @Tag("slow")
+    void aSlowToyTrainIsFound() throws IOException {
+        ShotForeground found = foreground("unlabelled/train");
+        assertThat(overlap(found, fusion.process(found), files("unlabelled_truth/train")))
+                .isGreaterThan(0.75);
+    }
+
+    private static List<Path> files(String folder) throws IOException {
+        return SeenShot.sorted(Golden.shared().resolve("data").resolve(folder));
+    }
+
+    private static ShotForeground foreground(String clip) throws IOException {
+        SeenShot shot = SeenShot.of(files(clip).subList(0, 24));
+        return ShotForeground.of(shot.cells(), shot.tokens(), shot.background(), InstancesConfig.DEFAULT, () -> {})
+                .orElseThrow();
     }
 
     private static double overlap(ShotForeground shot, float[][] objects, List<Path> truth) {
