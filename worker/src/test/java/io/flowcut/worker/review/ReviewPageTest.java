@@ -239,7 +239,7 @@ class ReviewPageTest {
         Rle part = whole.and(Rle.ofBox(
                 new Box((int) (320 * inside[0]) - 5, (int) (200 * inside[1]) - 5, 10, 10), 320, 200));
         Reviewed.leaveInQueue(out, "1", Marked.Kind.ADD, 0, 0, 1, Map.of(0, part));
-        try (Reviewed review = new Reviewed(out.toString())) {
+        try (Reviewed review = new Reviewed(out.toString(), Reviewed.sam(withSam))) {
             review.awaitSaved(1);
             browser.open(review.address);
             browser.awaitCount(".tile", 5);
