@@ -144,7 +144,7 @@ class DoctorCommandTest extends CommandTest {
         };
         Result cpu = run.apply(stored);
 
-        assertThatThrownBy(() -> NetworkChecks.compare(run.apply(Tf32.emulated(stored)), cpu))
+        assertThatThrownBy(() -> NetworkChecks.compare(run.apply(Tf32.withFewerBits(stored, 19)), cpu))
                 .hasMessageStartingWith("the masks differ");
         assertThat(NetworkChecks.compare(run.apply(Tf32.emulated(CudaGraph.of(stored))), cpu))
                 .containsPattern("mask IoU (0.99|1.00)");

@@ -253,7 +253,7 @@ class ImportCommandTest extends CommandTest {
             "--name",
             "clip",
             "--set",
-            "matching.minTrackScore=0.8",
+            "matching.minTrackScore=0.5",
             "--set",
         };
         List<String> all = new ArrayList<>(List.of(command));

@@ -11,6 +11,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.output.Output;
+import io.flowcut.worker.review.Reviewed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -60,7 +62,6 @@ class NewerFormatTest extends CommandTest {
             strings = {
                 "label @videos/a.mp4 --out @labels",
                 "label @videos/a.mp4 --out @labels --append",
-                "label @videos/a.mp4 --prompts @labels --out @new",
                 "remove a --from @labels",
                 "import @tracks.xml --into @labels",
                 "review @labels --out @new",
@@ -76,6 +77,15 @@ class NewerFormatTest extends CommandTest {
                 "gc @labels --older-than 0"
             })
     void everyCommandRefusesItInOneLine(String line) throws IOException {
+        assertRefused(line);
+    }
+
+    @Test
+    void itIsRefusedAsPrompts(@TempDir Path models) throws IOException {
+        assertRefused("label @videos/a.mp4 --prompts @labels --out @new --set " + Reviewed.sam(models));
+    }
+
+    private void assertRefused(String line) throws IOException {
         Map<Path, String> before = contents();
 
         int status = run(Stream.of(line.split(" "))

@@ -110,7 +110,7 @@ class PredictCommandTest extends CommandTest {
                 path("dataset"),
                 "--out",
                 training.toString(),
-                "--set=training.steps=60",
+                "--set=training.steps=120",
                 "--set=training.batch=2",
                 "--set=network.width=160",
                 "--set=network.height=128");

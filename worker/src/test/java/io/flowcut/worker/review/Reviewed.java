@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 import org.apache.commons.lang3.function.FailableRunnable;
 
 /** An output folder under review, and requests as its page makes them. */
-final class Reviewed implements AutoCloseable {
+public final class Reviewed implements AutoCloseable {
     static final String FIRST = "seed5-00000";
     static final String SECOND = "seed5-00001";
 
@@ -109,7 +109,7 @@ final class Reviewed implements AutoCloseable {
     }
 
     /** The setting of a model cache that has SAM. */
-    static String sam(Path cache) {
+    public static String sam(Path cache) {
         String setting = "models.cache=" + cache;
         if (!Files.exists(cache.resolve("sam2.1-hiera-tiny"))) {
             String sam = "facebook/sam2.1-hiera-tiny";

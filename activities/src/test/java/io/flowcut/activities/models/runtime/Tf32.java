@@ -17,11 +17,16 @@ public final class Tf32 {
 
     /** The same graph with that rounding before each product of floats. */
     public static ModelProto emulated(ModelProto model) {
+        return withFewerBits(model, 13);
+    }
+
+    /** The same graph with factors that lose so many of their 24 bits. */
+    public static ModelProto withFewerBits(ModelProto model, int lost) {
         GraphProto.Builder graph = model.getGraph().toBuilder().clearNode();
         graph.addInitializerBuilder()
                 .setName(SPLITTER)
                 .setDataType(DataType.FLOAT_VALUE)
-                .addFloatData((1 << 13) + 1);
+                .addFloatData((1 << lost) + 1);
         Set<String> doubles = new HashSet<>();
         for (NodeProto node : model.getGraph().getNodeList()) {
             NodeProto.Builder copy = node.toBuilder();
@@ -43,7 +48,7 @@ public final class Tf32 {
                         .anyMatch(one -> one.getName().equals("to") && one.getI() == DataType.DOUBLE_VALUE);
     }
 
-    /** Veltkamp's splitting: with {@code c = (2^13 + 1) x}, {@code c - (c - x)} is {@code x} rounded to 13 fewer bits. */
+    /** Veltkamp's splitting: with {@code c = (2^n + 1) x}, {@code c - (c - x)} is {@code x} rounded to n fewer bits. */
     private static String rounded(String value, String name, GraphProto.Builder graph) {
         add(graph, "Mul", name + "/scaled", value, SPLITTER);
         add(graph, "Sub", name + "/excess", name + "/scaled", value);
