@@ -162,13 +162,15 @@ class SimulatedGpuTest extends CommandTest {
         return cost;
     }
 
-    private void generate() {
-        succeed("generate", "--clips=1", "--frames=" + FRAMES, "--objects=2", "--size=216x120", "--out", path("clips"));
+    private void generate(String... more) {
+        String[] clip = {"generate", "--clips=1", "--frames=" + FRAMES, "--objects=2", "--size=216x120"};
+        succeed(ArrayUtils.addAll(ArrayUtils.addAll(clip, more), "--out", path("clips")));
     }
 
     @Test
     void samRefinesAndSiglipNamesTracksAsOnTheCpu() throws Exception {
-        generate();
+        // The default method finds nothing in these few frames of the default seed's clip.
+        generate("--seed=0");
         HubModelsTest.add("google/siglip2-base-patch16-224", cache);
         labelsAgree("--preset=best", "--classes=shape,car");
         assertThat(json(GPU + "/annotations.json").findValues("category_id"))
