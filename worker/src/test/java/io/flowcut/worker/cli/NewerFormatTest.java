@@ -10,8 +10,8 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.endtoend.HubModelsTest;
 import io.flowcut.worker.output.Output;
-import io.flowcut.worker.review.Reviewed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +82,8 @@ class NewerFormatTest extends CommandTest {
 
     @Test
     void itIsRefusedAsPrompts(@TempDir Path models) throws IOException {
-        assertRefused("label @videos/a.mp4 --prompts @labels --out @new --set " + Reviewed.sam(models));
+        HubModelsTest.add("facebook/sam2.1-hiera-tiny", models);
+        assertRefused("label @videos/a.mp4 --prompts @labels --out @new --set models.cache=" + models);
     }
 
     private void assertRefused(String line) throws IOException {

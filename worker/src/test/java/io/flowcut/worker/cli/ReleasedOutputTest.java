@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
-import io.flowcut.activities.models.hub.HubOptions;
-import io.flowcut.activities.models.hub.HuggingFaceHub;
-import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
+import io.flowcut.worker.endtoend.HubModelsTest;
 import io.flowcut.worker.endtoend.Outputs;
 import io.flowcut.worker.service.ProgramProcess;
 import java.awt.image.Raster;
@@ -299,17 +297,8 @@ class ReleasedOutputTest extends CommandTest {
     @Test
     void promptsAreLabelledAgainAndKeepTheirReview() throws IOException {
         unpackRelease("31aa8f7f");
-        String sam = "facebook/sam2.1-hiera-tiny";
-        // With the patience that this machine's settings ask for; the command then finds the weights in the hub's
-        // cache.
-        new HuggingFaceHub(HubOptions.of(System.getenv()))
-                .fetch(
-                        sam,
-                        "main",
-                        List.of("config.json", "preprocessor_config.json", "model.safetensors"),
-                        Progress.NONE);
+        HubModelsTest.add("facebook/sam2.1-hiera-tiny", folder.resolve("models"));
         environment = Map.of("FLOWCUT_MODELS_CACHE", path("models"));
-        succeed("models", "add", sam);
         JsonNode released = json("labels/run.json");
         List<String> corrected = checked(json("labels/annotations.json"));
 

@@ -163,8 +163,16 @@ class SimulatedGpuTest extends CommandTest {
     }
 
     private void generate(String... more) {
-        String[] clip = {"generate", "--clips=1", "--frames=" + FRAMES, "--objects=2", "--size=216x120"};
-        succeed(ArrayUtils.addAll(ArrayUtils.addAll(clip, more), "--out", path("clips")));
+        succeed(ArrayUtils.insert(
+                0,
+                more,
+                "generate",
+                "--clips=1",
+                "--frames=" + FRAMES,
+                "--objects=2",
+                "--size=216x120",
+                "--out",
+                path("clips")));
     }
 
     @Test

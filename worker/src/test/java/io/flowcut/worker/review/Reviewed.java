@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.models.hub.HubOptions;
-import io.flowcut.activities.models.hub.HuggingFaceHub;
-import io.flowcut.activities.models.hub.Progress;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.endtoend.HubModelsTest;
 import io.flowcut.worker.endtoend.Outputs;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.OutputWriter;
@@ -35,7 +33,7 @@ import java.util.stream.Stream;
 import org.apache.commons.lang3.function.FailableRunnable;
 
 /** An output folder under review, and requests as its page makes them. */
-public final class Reviewed implements AutoCloseable {
+final class Reviewed implements AutoCloseable {
     static final String FIRST = "seed5-00000";
     static final String SECOND = "seed5-00001";
 
@@ -109,21 +107,11 @@ public final class Reviewed implements AutoCloseable {
     }
 
     /** The setting of a model cache that has SAM. */
-    public static String sam(Path cache) {
-        String setting = "models.cache=" + cache;
+    static String sam(Path cache) {
         if (!Files.exists(cache.resolve("sam2.1-hiera-tiny"))) {
-            String sam = "facebook/sam2.1-hiera-tiny";
-            // With the patience that this machine's settings ask for; the command then finds the weights in the hub's
-            // cache.
-            new HuggingFaceHub(HubOptions.of(System.getenv()))
-                    .fetch(
-                            sam,
-                            "main",
-                            List.of("config.json", "preprocessor_config.json", "model.safetensors"),
-                            Progress.NONE);
-            succeed("models", "add", sam, "--set", setting);
+            HubModelsTest.add("facebook/sam2.1-hiera-tiny", cache);
         }
-        return setting;
+        return "models.cache=" + cache;
     }
 
     /** Writes an object of the first video into the queue, as a server of 31aa8f7f leaves it when it is killed. */

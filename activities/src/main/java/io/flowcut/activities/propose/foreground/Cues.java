@@ -29,7 +29,9 @@ final class Cues {
     private final FlowField grid;
     private final AlongFlow along;
     private final ShotColours colours;
+    /** How much each cell of each frame looks like an object, from -1 to 1; 0 where the flow brings no objectness. */
     private final float[][] objectness;
+
     private final float[][] foundBeside;
     /** The speed of what moves in the shot, in cells a frame. */
     private final float usualSpeed;
@@ -85,7 +87,7 @@ final class Cues {
         planes.add(inPixels(shares(speeds(evidence), usualSpeed)));
         planes.add(inPixels(along.followed(frame)));
         planes.add(inPixels(foundBeside[frame]));
-        planes.add(objectness(frame));
+        planes.add(inPixels(objectness[frame]));
         planes.add(colours.of(frame));
         for (int away : BESIDE) {
             planes.addAll(differences(frame, away));
@@ -99,11 +101,6 @@ final class Cues {
             planes.add(scaled(plane, 1 / LEVELS[channel], 0));
         }
         return planes;
-    }
-
-    /** How much each pixel of a frame looks like an object, from -1 to 1; 0 where the flow brings no objectness. */
-    private float[] objectness(int frame) {
-        return inPixels(objectness[frame]);
     }
 
     /** The speed of each pixel against the camera, in cells a frame. */
