@@ -40,7 +40,7 @@
   <properties>
     <!-- FlowCut's version. -->
     <revision>0.8.0</revision>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <tests.groups/>
     <tests.forks>2</tests.forks>
     <!-- The fast tests end before the optimising compiler has paid for itself. -->
@@ -58,55 +58,57 @@
     <!-- The files that Javadoc shows; modules with public types name them. -->
     <javadoc.sources>none</javadoc.sources>
     <temporal.version>1.38.0</temporal.version>
-    <grpc.version>1.85.1</grpc.version>
-    <protobuf.version>3.25.9</protobuf.version>
-    <jackson.version>2.21.8</jackson.version>
-    <javacpp.version>1.5.13</javacpp.version>
-    <opencv.version>4.13.0-1.5.13</opencv.version>
-    <openblas.version>0.3.31-1.5.13</openblas.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <jackson.version>2.23.1</jackson.version>
+    <javacpp.version>1.5.14</javacpp.version>
+    <opencv.version>4.14.0-1.5.14</opencv.version>
+    <openblas.version>0.3.34-1.5.14</openblas.version>
     <ffmpeg.version>8.1.2-1.5.14</ffmpeg.version>
     <!-- Chosen for the machine that builds, by the profiles below; -Dnative.platform=... -Dpytorch.platform=... for another. -->
     <native.platform>linux-x86_64</native.platform>
     <pytorch.platform>linux-x86_64</pytorch.platform>
+    <!-- The newest one whose bindings for PyTorch are on Maven Central. -->
     <djl.version>0.36.0</djl.version>
     <pytorch.version>2.7.1</pytorch.version>
-    <!-- Newer ones (1.29.0 does) report to Microsoft, and crash where a command line is longer than about 2,000 bytes. -->
+    <!-- Newer ones (1.29.0 to 1.32.0) report to Microsoft, and 1.29.0 crashes where a command line is longer than about 2,000 bytes. -->
     <onnxruntime.version>1.23.2</onnxruntime.version>
     <!-- onnxruntime_gpu with -Pcuda; PyTorch's CUDA libraries come from the image (docs/models.md). -->
     <onnxruntime.artifact>onnxruntime</onnxruntime.artifact>
-    <commons.codec.version>1.17.1</commons.codec.version>
-    <commons.compress.version>1.27.1</commons.compress.version>
-    <commons.io.version>2.16.1</commons.io.version>
-    <commons.lang.version>3.18.0</commons.lang.version>
-    <caffeine.version>3.2.4</caffeine.version>
-    <twelvemonkeys.version>3.15.0</twelvemonkeys.version>
-    <arrow.version>18.3.0</arrow.version>
+    <commons.codec.version>1.23.0</commons.codec.version>
+    <commons.compress.version>1.28.0</commons.compress.version>
+    <commons.io.version>2.22.0</commons.io.version>
+    <commons.lang.version>3.22.0</commons.lang.version>
+    <caffeine.version>3.3.1</caffeine.version>
+    <twelvemonkeys.version>3.15.3</twelvemonkeys.version>
+    <arrow.version>20.0.0</arrow.version>
     <parquet.floor.version>2.3</parquet.floor.version>
     <mlflow.version>2.17.2</mlflow.version>
     <tribuo.version>4.3.2</tribuo.version>
-    <okhttp.version>5.3.2</okhttp.version>
+    <okhttp.version>5.5.1</okhttp.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- S3Proxy, which the tests use, needs the same one. -->
     <jetty.version>12.1.15</jetty.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>
-    <logback.version>1.5.38</logback.version>
-    <micrometer.version>1.16.8</micrometer.version>
-    <opentelemetry.version>1.63.0</opentelemetry.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
+    <!-- From 1.10 on, it prints messages that have nothing to do with the tests. -->
     <jqwik.version>1.9.3</jqwik.version>
     <victools.version>4.38.0</victools.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <s3proxy.version>4.1.0</s3proxy.version>
-    <jackson.annotations.version>2.22</jackson.annotations.version>
-    <errorprone.version>2.42.0</errorprone.version>
+    <jackson.annotations.version>2.23</jackson.annotations.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <!-- Every build runs NullAway. The other checks make compiling several times slower, and are left to the profile lint. -->
     <errorprone.checks>-XepDisableAllChecks</errorprone.checks>
-    <nullaway.version>0.12.10</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
   </properties>
 
@@ -116,7 +118,7 @@
         <!-- Temporal's test server asks for 2.5.0, which has CVE-2024-57699. -->
         <groupId>net.minidev</groupId>
         <artifactId>json-smart</artifactId>
-        <version>2.6.0</version>
+        <version>2.6.1</version>
       </dependency>
       <!-- Where libraries ask for different versions: one for all of them (Enforcer's dependencyConvergence). -->
       <dependency>
@@ -127,17 +129,17 @@
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.11.0</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.36.0</version>
+        <version>${errorprone.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.4.8-android</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
@@ -150,9 +152,19 @@
         <version>${commons.lang.version}</version>
       </dependency>
       <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons.codec.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons.io.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.google.j2objc</groupId>
         <artifactId>j2objc-annotations</artifactId>
-        <version>3.0.0</version>
+        <version>3.1</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -162,7 +174,7 @@
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
-        <version>2.2.21</version>
+        <version>2.5.0</version>
       </dependency>
       <!-- OpenTelemetry's exporter brings it as well. -->
       <dependency>
@@ -356,18 +368,18 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <fork>false</fork>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-options,-try</arg>
+              <arg>-Xlint:all,-processing,-serial,-options,-try,-restricted</arg>
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
@@ -392,7 +404,7 @@
               <configuration>
                 <!-- Error Prone and NullAway check the program alone. -->
                 <compilerArgs combine.self="override">
-                  <arg>-Xlint:all,-processing,-serial,-options,-try</arg>
+                  <arg>-Xlint:all,-processing,-serial,-options,-try,-restricted</arg>
                   <arg>-Werror</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.self="override"/>
@@ -404,11 +416,11 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Huge pages speed up Java in a virtual machine, and only Linux knows the option. .mvn/jvm.config does the same for Maven. -->
             <argLine>-Xmx2g -Xmn256m -Djava.awt.headless=true -XX:+UseParallelGC -XX:+IgnoreUnrecognizedVMOptions
-              -XX:+UseTransparentHugePages ${tests.jit}</argLine>
+              -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${tests.jit}</argLine>
             <!-- Most tests use one core. -->
             <forkCount>${tests.forks}</forkCount>
             <groups>${tests.groups}</groups>
@@ -425,37 +437,37 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.1</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.7.0</version>
+          <version>2.11.0</version>
           <configuration>
             <excludedScopes>test</excludedScopes>
             <excludedGroups>io\.flowcut</excludedGroups>
@@ -465,12 +477,12 @@
         <plugin>
           <groupId>io.github.git-commit-id</groupId>
           <artifactId>git-commit-id-maven-plugin</artifactId>
-          <version>9.0.2</version>
+          <version>10.1.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.0</version>
           <executions>
             <execution>
               <id>supply-chain</id>
@@ -481,10 +493,10 @@
               <configuration>
                 <rules>
                   <requireMavenVersion>
-                    <version>[3.9,)</version>
+                    <version>[3.10,)</version>
                   </requireMavenVersion>
                   <requireJavaVersion>
-                    <version>[17,)</version>
+                    <version>[25,)</version>
                   </requireJavaVersion>
                   <dependencyConvergence/>
                   <requireReleaseDeps>
@@ -519,7 +531,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <palantirJavaFormat>
@@ -581,7 +593,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <id>version-in-the-pom</id>
@@ -698,7 +710,7 @@
     <profile>
       <id>lint</id>
       <properties>
-        <errorprone.checks>-Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NarrowCalculation:OFF -Xep:ArrayRecordComponent:OFF</errorprone.checks>
+        <errorprone.checks>-Xep:StringSplitter:OFF -Xep:MissingSummary:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NarrowCalculation:OFF -Xep:ArrayRecordComponent:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:InlineFormatString:OFF</errorprone.checks>
       </properties>
     </profile>
     <!-- What the launcher needs: the program alone, without the checks of our code. -->
@@ -726,7 +738,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>sources</id>
@@ -775,7 +787,7 @@
                   <detectOfflineLinks>false</detectOfflineLinks>
                   <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
                   <sourceFileIncludes>${javadoc.sources}</sourceFileIncludes>
-                  <!-- Internal types come from the module's jar, not from its sources. Javadoc 17 fails on sources of records that it does not show. -->
+                  <!-- Internal types come from the module's jar, not from its sources. -->
                   <additionalDependencies>
                     <additionalDependency>
                       <groupId>${project.groupId}</groupId>
@@ -802,7 +814,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <executions>
               <execution>
                 <id>bill-of-materials</id>

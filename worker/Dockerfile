@@ -4,18 +4,18 @@
 #   docker build -f worker/Dockerfile --target cuda -t registry.example.com/flowcut:VERSION-cuda .
 #   docker build -f worker/Dockerfile --target python -t registry.example.com/flowcut:VERSION-python .
 #
-# tools/release/image builds this file without a daemon. To pin the bases, give them as debian:12-slim@sha256:DIGEST.
+# tools/release/image builds this file without a daemon. To pin the bases, give them as debian:13-slim@sha256:DIGEST.
 #
 # Whatever is fetched lies in a stage that has no sources, or in Maven's cache, so a change of the sources fetches nothing.
-ARG BUILDER=debian:12-slim
-ARG RUNTIME=debian:12-slim
+ARG BUILDER=debian:13-slim
+ARG RUNTIME=debian:13-slim
 # Empty means pip's own index, whose PyTorch is for CUDA 12.6.
 ARG TORCH_INDEX=https://download.pytorch.org/whl/cu128
 
 FROM ${BUILDER} AS jdk
 # jlink strips native libraries with objcopy, which is in binutils.
 RUN mkdir -p /usr/share/man/man1 && apt-get update \
-    && apt-get install -y --no-install-recommends openjdk-17-jdk-headless binutils ca-certificates curl unzip \
+    && apt-get install -y --no-install-recommends openjdk-25-jdk-headless binutils ca-certificates curl unzip \
     && rm -rf /var/lib/apt/lists/*
 COPY worker/src/main/assembly/link-java /usr/local/bin/
 # The image trusts the authorities of its builder, which are newer than those in the JDK's modules.
@@ -80,7 +80,7 @@ ENV PYTORCH_LIBRARY_PATH=/opt/torch/torch/lib PYTORCH_VERSION=2.7.1 PYTORCH_FLAV
 FROM runtime-cuda AS runtime-python
 ARG TORCH_INDEX
 COPY worker/image/requirements.txt /opt/python/
-RUN export HOME=/root && apt-get update && apt-get install -y --no-install-recommends python3-venv ca-certificates libgl1 libglib2.0-0 \
+RUN export HOME=/root && apt-get update && apt-get install -y --no-install-recommends python3-venv ca-certificates libgl1 libglib2.0-0t64 \
     && rm -rf /var/lib/apt/lists/* && python3 -m venv /opt/python && cd /opt/python && bin/pip install -q --no-cache-dir pip==25.2 \
     && bin/pip install -q --no-cache-dir ${TORCH_INDEX:+--index-url "$TORCH_INDEX"} $(grep ^torch requirements.txt) \
     && bin/pip install -q --no-cache-dir -r requirements.txt

@@ -23,7 +23,7 @@ services:
     volumes: ["s3:/data"]
 
   mlflow:
-    image: ghcr.io/mlflow/mlflow:v3.17.2
+    image: ghcr.io/mlflow/mlflow:v3.19.0
     command: ["mlflow", "server", "--host", "0.0.0.0", "--backend-store-uri", "sqlite:////state/mlflow.db",
               "--artifacts-destination", "/state/artifacts", "--allowed-hosts", "mlflow:5000,localhost:5000,127.0.0.1:5000"]
     environment:

@@ -21,7 +21,11 @@ jobs:
       MAVEN_URL: ${{ vars.MAVEN_URL }}
       REGISTRY: ${{ vars.REGISTRY }}
     steps:
-      - run: apt-get update -q && apt-get install -qy openjdk-17-jdk-headless buildah curl gh git python3 skopeo unzip
+      - run: apt-get update -q && apt-get install -qy buildah curl gh git python3 skopeo unzip
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/checkout@v4
       - uses: azure/setup-helm@v4
         with:

@@ -1,6 +1,6 @@
 module flowcut/helmtest
 
-go 1.26.7
+go 1.27
 
 replace (
 	k8s.io/api => k8s.io/api v0.37.2

@@ -49,7 +49,7 @@ def with_masks(runs: Runs, labels: Path, clip: str) -> MatLike:
     names = class_names(labels)
     for track in np.unique(tracks[tracks > 0]):
         if (name := names[clip, track]) != "object":
-            y, x = map(int, np.median(np.nonzero(tracks == track), axis=1))
+            y, x = (int(np.median(places)) for places in np.nonzero(tracks == track))
             (width, height), _ = cv2.getTextSize(name, cv2.FONT_HERSHEY_SIMPLEX, 1.1, 2)
             x -= width // 2
             cv2.rectangle(frame, (x - 6, y - height), (x + width + 6, y + 12), (0, 0, 0), cv2.FILLED)

@@ -92,7 +92,7 @@ def is_compact(mask: np.ndarray) -> bool:
     _, _, width, height = cv2.boundingRect(mask)
     at_border = int(mask[[0, -1]].sum()) + int(mask[:, [0, -1]].sum())
     largest = cv2.connectedComponentsWithStats(mask)[2][1:, cv2.CC_STAT_AREA].max()
-    return at_border <= MOST_AT_BORDER * 2 * (width + height) and largest >= CONNECTED * area
+    return bool(at_border <= MOST_AT_BORDER * 2 * (width + height) and largest >= CONNECTED * area)
 
 
 def agreement_of(mask: np.ndarray, image: np.ndarray, backbone: Dinov2, head: PatchHead) -> float:

@@ -134,7 +134,7 @@ class KubeletTest(ChartTest):
             self.move_to_s3_and_mlflow()
             self.self_train_while_workers_go()
             self.fail_a_hook_and_uninstall()
-        except (AssertionError, OSError, subprocess.TimeoutExpired):
+        except AssertionError, OSError, subprocess.TimeoutExpired:
             logs = f"{KUBECTL} logs -l app.kubernetes.io/instance=flowcut --prefix --tail 40"
             print(self.cluster.shell(f"{KUBECTL} get pods,events || true; {logs} || true"), file=sys.stderr)
             raise

@@ -1,7 +1,7 @@
 // Modules whose definitions of custom kinds the tests read; nothing of them is built.
 module flowcut/crds
 
-go 1.26
+go 1.27
 
 require (
 	github.com/kedacore/keda/v2 v2.21.0

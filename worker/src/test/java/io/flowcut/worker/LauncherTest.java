@@ -67,7 +67,7 @@ class LauncherTest {
 
     @Test
     void theRuntimeOfTheArchiveComesBeforeAJavaOnThePath() throws Exception {
-        fakeJava("java", "17.0.15");
+        fakeJava("java", "25.0.3");
 
         assertThat(launch(Map.of("PATH", pathWith(fakeJava("installed", "21.0.1")))))
                 .startsWith("java");
@@ -75,14 +75,14 @@ class LauncherTest {
 
     @Test
     void withoutARuntimeOfItsOwnTheJavaOnThePathRuns() throws Exception {
-        assertThat(launch(Map.of("PATH", pathWith(fakeJava("installed", "21.0.1")))))
+        assertThat(launch(Map.of("PATH", pathWith(fakeJava("installed", "25.0.1")))))
                 .startsWith("installed")
                 .noneMatch(option -> option.startsWith(TRUST_STORE));
     }
 
     @Test
     void javaHomeComesBeforeTheRuntimeOfTheArchiveAndKeepsItsAuthorities() throws Exception {
-        fakeJava("java", "17.0.15");
+        fakeJava("java", "25.0.3");
 
         assertThat(launch(Map.of("JAVA_HOME", fakeJava("chosen", "25").toString())))
                 .startsWith("chosen")
@@ -92,28 +92,27 @@ class LauncherTest {
 
     @Test
     void aJavaHomeThatIsTooOldOrGoneDoesNotStopTheArchive() throws Exception {
-        fakeJava("java", "17.0.15");
+        fakeJava("java", "25.0.3");
 
-        for (Path home : List.of(fakeJava("old", "1.8.0_402"), folder.resolve("gone"))) {
+        for (Path home : List.of(fakeJava("old", "1.8.0_402"), fakeJava("recent", "21.0.1"), folder.resolve("gone"))) {
             assertThat(launch(Map.of("JAVA_HOME", home.toString()))).startsWith("java");
         }
     }
 
     @Test
     void theRuntimeOfTheArchiveTrustsWhatTheInstalledJavaTrustsUnlessThatIsOld() throws Exception {
-        fakeJava("java", "17.0.15");
-        Path installed = fakeJava("installed java", "25");
+        fakeJava("java", "25.0.3");
+        Path installed = fakeJava("installed java", "17.0.15");
         Path old = fakeJava("old", "11.0.2");
 
         assertThat(launch(Map.of("PATH", pathWith(installed))))
-                .contains(TRUST_STORE + installed + "/bin/../lib/security/cacerts")
-                .doesNotContain(NATIVE_ACCESS);
+                .contains(TRUST_STORE + installed + "/bin/../lib/security/cacerts");
         assertThat(launch(Map.of("PATH", pathWith(old)))).noneMatch(option -> option.startsWith(TRUST_STORE + old));
     }
 
     @Test
     void aTrustStoreThatTheUserNamesIsKept() throws Exception {
-        fakeJava("java", "17.0.15");
+        fakeJava("java", "25.0.3");
         String path = pathWith(fakeJava("installed", "21.0.1"));
 
         for (String variable : List.of("FLOWCUT_JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS")) {

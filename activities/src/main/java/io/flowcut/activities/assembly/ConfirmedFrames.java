@@ -187,7 +187,7 @@ final class ConfirmedFrames {
     /** Two frames are a pair if they are near and have the same tracks. Otherwise each is a segment of its own. */
     private void take(List<Candidate> oneOrTwo, Consumer<SelectedSegment> sink) {
         int first = oneOrTwo.get(0).frame();
-        int second = oneOrTwo.get(oneOrTwo.size() - 1).frame();
+        int second = oneOrTwo.getLast().frame();
         List<Seen<Track>> before = teach(first);
         List<Seen<Track>> after = teach(second);
         boolean near =

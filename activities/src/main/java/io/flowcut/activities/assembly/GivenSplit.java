@@ -2,7 +2,6 @@ package io.flowcut.activities.assembly;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
@@ -141,7 +140,7 @@ final class GivenSplit {
                 .mapToObj(first -> root.resolve(String.join("/", names.subList(first, names.size()))))
                 .filter(files::isFile)
                 .findFirst()
-                .orElse(root.resolve(names.get(names.size() - 1)));
+                .orElse(root.resolve(names.getLast()));
     }
 
     private Optional<String> text(Location file) {
@@ -162,9 +161,7 @@ final class GivenSplit {
 
     private void add(List<String> names, String key) {
         if (!names.isEmpty()) {
-            byName.put(
-                    names.get(names.size() - 1),
-                    new Entry(names, sideIn(Stream.of(key)).orElseThrow()));
+            byName.put(names.getLast(), new Entry(names, sideIn(Stream.of(key)).orElseThrow()));
         }
     }
 
@@ -177,7 +174,7 @@ final class GivenSplit {
                     .filter(entry -> shared(entry.names(), own)
                             >= Math.min(least, entry.names().size()))
                     .max(Comparator.comparingInt((Entry entry) -> shared(entry.names(), own))
-                            .thenComparing(entry -> PURPOSES.indexOf(entry.side())));
+                            .thenComparingInt(entry -> PURPOSES.indexOf(entry.side())));
             if (best.isPresent()) {
                 return best.map(Entry::side);
             }
@@ -186,7 +183,7 @@ final class GivenSplit {
     }
 
     private static int shared(List<String> one, List<String> other) {
-        return (int) Streams.zip(Lists.reverse(one).stream(), Lists.reverse(other).stream(), String::equals)
+        return (int) Streams.zip(one.reversed().stream(), other.reversed().stream(), String::equals)
                 .takeWhile(same -> same)
                 .count();
     }
@@ -211,7 +208,7 @@ final class GivenSplit {
 
     private Stream<String> foldersOf(Location file) {
         List<String> names = file.parent().names();
-        return names.stream().skip(Math.max(0, shared(Lists.reverse(root.names()), Lists.reverse(names)) - 1));
+        return names.stream().skip(Math.max(0, shared(root.names().reversed(), names.reversed()) - 1));
     }
 
     private static Optional<String> sideIn(Stream<String> words) {

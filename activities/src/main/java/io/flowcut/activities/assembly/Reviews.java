@@ -87,7 +87,7 @@ final class Reviews {
                 .filter(mask -> video.has(mask.frame()))
                 .sorted(Comparator.comparingInt(TrackMask::frame)
                         .thenComparing(mask -> mask.mask().compressed())
-                        .thenComparing(TrackMask::score))
+                        .thenComparingDouble(TrackMask::score))
                 .toList();
     }
 

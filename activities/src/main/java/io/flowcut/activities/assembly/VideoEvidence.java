@@ -62,8 +62,7 @@ public record VideoEvidence(
     public record Window(List<Frame> frames, List<Track> tracks) {
 
         public FrameRange range() {
-            return new FrameRange(
-                    frames.get(0).frame(), frames.get(frames.size() - 1).frame() + 1);
+            return new FrameRange(frames.get(0).frame(), frames.getLast().frame() + 1);
         }
     }
 

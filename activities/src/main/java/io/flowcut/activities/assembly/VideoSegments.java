@@ -56,7 +56,7 @@ record VideoSegments(Path folder, AssemblyConfig config) {
     private record Choice(long given, double meanScore, Source source) {
 
         private static final Comparator<Source> ORDER = Comparator.comparing(Source::segments)
-                .thenComparing(source -> source.video().offset());
+                .thenComparingLong(source -> source.video().offset());
         private static final Comparator<Choice> BEST_LAST = Comparator.comparingLong(Choice::given)
                 .thenComparingDouble(Choice::meanScore)
                 .thenComparing(Choice::source, ORDER.reversed());

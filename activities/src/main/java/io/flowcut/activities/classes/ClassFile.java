@@ -183,7 +183,7 @@ public final class ClassFile {
 
     private static List<Definition> checked(String file, List<Definition> all) {
         // FlowCut's own exports end with the name for tracks without a class, which comes last again by itself.
-        boolean unnamed = all.size() > 1 && all.get(all.size() - 1).name().equals(ClassNames.NONE);
+        boolean unnamed = all.size() > 1 && all.getLast().name().equals(ClassNames.NONE);
         List<Definition> classes = unnamed ? all.subList(0, all.size() - 1) : all;
         ClassNames.check(Definition.names(classes), file);
         return classes;

@@ -157,7 +157,7 @@ public final class CollectionMerge {
         published.requireKnown();
         published.keep(id -> true, video -> keep(end++, video), progress);
         Map<String, UnaryOperator<VideoResult>> confirmed = new HashMap<>();
-        Supplier<Set<String>> taken = Suppliers.memoize(() -> idsOf(ofTheJob))::get;
+        Supplier<Set<String>> taken = Suppliers.memoize(() -> idsOf(ofTheJob));
         forEach(ofTheJob, video -> withOwnId(video, taken), outcome -> {
             outcome.failure().ifPresent(failures::add);
             outcome.result().ifPresent(video -> {

@@ -61,8 +61,8 @@ public final class OutputSnapshot {
     private final Optional<OutputManifest> run;
     private final RecordedOrigin usualOrigin;
     private final Map<String, SourceVideo> recorded = new LinkedHashMap<>();
-    private final Supplier<ArtifactRef> found = Suppliers.memoize(this::findOutcomes)::get;
-    private final Supplier<List<String>> classes = Suppliers.memoize(this::readClasses)::get;
+    private final Supplier<ArtifactRef> found = Suppliers.memoize(this::findOutcomes);
+    private final Supplier<List<String>> classes = Suppliers.memoize(this::readClasses);
 
     /** The masks of the videos that were read back from the labels, as {@link #masksOf} tells them. */
     private final Set<String> restoredMasks = new HashSet<>();
@@ -366,7 +366,7 @@ public final class OutputSnapshot {
     public static KnownVideos knownVideos(FileSystem files, ArtifactStore store, Location folder) {
         Supplier<Map<String, Integer>> frames = Suppliers.memoize(() -> StoredSummary.find(files, folder).stream()
                 .flatMap(run -> run.videos().stream())
-                .collect(Collectors.toMap(SourceVideo::videoId, SourceVideo::frames)))::get;
+                .collect(Collectors.toMap(SourceVideo::videoId, SourceVideo::frames)));
         return knownIds(files, store, folder).withFrames(frames);
     }
 

@@ -171,7 +171,7 @@ public final class VideoIdentities implements KnownVideos.Published {
             if (!recognised.containsKey(input)
                     && !before.isEmpty()
                     && (before.stream().noneMatch(this::isUnmet)
-                            || contents.isReadable(before.get(before.size() - 1).content(), input))) {
+                            || contents.isReadable(before.getLast().content(), input))) {
                 successors.add(input);
             }
         }

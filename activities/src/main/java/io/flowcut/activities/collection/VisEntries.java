@@ -60,9 +60,9 @@ final class VisEntries implements AutoCloseable {
     private final FileSystem files;
     private final Location file;
     private final List<JsonParser> opened = new ArrayList<>();
-    private final Supplier<PeekingIterator<Clip>> clips = Suppliers.memoize(() -> array("videos", Clip.class))::get;
+    private final Supplier<PeekingIterator<Clip>> clips = Suppliers.memoize(() -> array("videos", Clip.class));
     private final Supplier<PeekingIterator<Annotation>> annotations =
-            Suppliers.memoize(() -> array("annotations", Annotation.class))::get;
+            Suppliers.memoize(() -> array("annotations", Annotation.class));
 
     VisEntries(FileSystem files, Location file) {
         this.files = files;

@@ -107,7 +107,7 @@ public final class CheckedTracks {
         folder = folder(output);
         List<FileSystem.Entry> entries = new ArrayList<>();
         files.list(folder, entries::add);
-        Supplier<Map<String, Video>> labelled = Suppliers.memoize(this::labelledVideos)::get;
+        Supplier<Map<String, Video>> labelled = Suppliers.memoize(this::labelledVideos);
         Parallel.forEach(
                 folder,
                 entries,

@@ -1,6 +1,5 @@
 package io.flowcut.activities.corrections;
 
-import com.google.common.collect.Lists;
 import io.flowcut.activities.corrections.Corrections.CheckedTrack;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Scores;
@@ -35,7 +34,7 @@ final class GuessedOrigins {
         later.values().removeIf(origins -> !EditOrigins.areUncertain(origins));
         removed.keySet().removeAll(recorded);
         List<Removal> guessed = new ArrayList<>();
-        for (List<TrackMask> masks : Lists.reverse(List.copyOf(removed.values()))) {
+        for (List<TrackMask> masks : List.copyOf(removed.values()).reversed()) {
             Set<String> madeOf = new HashSet<>();
             later.forEach((track, origins) -> {
                 if (isMadeOf(track, masks)) {

@@ -1,7 +1,6 @@
 package io.flowcut.activities.corrections;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.formats.labels.CvatShape;
@@ -102,7 +101,7 @@ final class KnownTracks {
     private void add(int frame, Known known, Rle shown) {
         if (shown.area() > 0) {
             masks.computeIfAbsent(frame, first -> new ArrayList<>())
-                    .add(new Exported(known, shown, Suppliers.memoize(() -> Outline.of(shown))::get));
+                    .add(new Exported(known, shown, Suppliers.memoize(() -> Outline.of(shown))));
         }
     }
 
@@ -146,7 +145,7 @@ final class KnownTracks {
     /** The mask that a shape stands for when nobody touched it. Of equal ones, a present track comes before a removed one. */
     Optional<Known> find(int frame, CvatShape shape) {
         return shape.area() instanceof Polygon polygon
-                ? Lists.reverse(masks.getOrDefault(frame, List.of())).stream()
+                ? masks.getOrDefault(frame, List.of()).reversed().stream()
                         .filter(mask -> mask.hasOutline(polygon.corners()))
                         .findFirst()
                         .map(Exported::known)

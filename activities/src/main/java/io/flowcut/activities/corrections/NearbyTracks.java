@@ -35,7 +35,7 @@ final class NearbyTracks<T> {
 
     private static IntStream blocks(List<TrackMask> masks) {
         return IntStream.rangeClosed(
-                masks.get(0).frame() / BLOCK, masks.get(masks.size() - 1).frame() / BLOCK);
+                masks.get(0).frame() / BLOCK, masks.getLast().frame() / BLOCK);
     }
 
     /** The tracks that share some time and place with these masks, in their order. */

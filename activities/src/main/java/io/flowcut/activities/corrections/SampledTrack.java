@@ -33,7 +33,7 @@ final class SampledTrack<T> {
         this.track = track;
         this.masks = masks;
         first = masks.get(0).frame();
-        last = masks.get(masks.size() - 1).frame();
+        last = masks.getLast().frame();
     }
 
     T track() {

@@ -67,7 +67,7 @@ final class SharedCorrections {
                 }
             }
         });
-        tracks.sort(Comparator.comparing(CheckedTrack::id));
+        tracks.sort(Comparator.comparingInt(CheckedTrack::id));
     }
 
     /** All that applies to this part. */

@@ -51,8 +51,8 @@ record TrackSummary(int[] frames, double score, int jumps, int unmoved, boolean 
             previousFrame = frame;
             previousArea = area;
         }
-        boolean passesThrough = isAtEdge(track.masks().get(0), view)
-                && isAtEdge(track.masks().get(track.masks().size() - 1), view);
+        boolean passesThrough =
+                isAtEdge(track.masks().get(0), view) && isAtEdge(track.masks().getLast(), view);
         return new TrackSummary(
                 frames.build().toArray(),
                 track.score(),

@@ -6,6 +6,6 @@ public final class Ramp {
 
     /** Goes linearly from 0 at one value to 1 at another, which may be the lower one, and is constant beyond them. */
     public static double of(double value, double none, double full) {
-        return Math.max(0, Math.min(1, (value - none) / (full - none)));
+        return Math.clamp((value - none) / (full - none), 0, 1);
     }
 }

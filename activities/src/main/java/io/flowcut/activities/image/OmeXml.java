@@ -109,7 +109,7 @@ final class OmeXml {
                 case "TiffData" -> last.runs.add(new Run(attributes, "", ""));
                 case "UUID" -> {
                     if (!last.runs.isEmpty()) {
-                        Run run = last.runs.remove(last.runs.size() - 1);
+                        Run run = last.runs.removeLast();
                         String file = fileName(attributes.getOrDefault("FileName", ""));
                         last.runs.add(new Run(run.attributes, file, tag.group(3).strip()));
                     }

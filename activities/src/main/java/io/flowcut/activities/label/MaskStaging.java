@@ -123,7 +123,7 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
             return video -> false;
         }
         Set<String> masks = earlier.masks();
-        Supplier<WrittenMasks> there = Suppliers.memoize(() -> new WrittenMasks(files, published(), progress))::get;
+        Supplier<WrittenMasks> there = Suppliers.memoize(() -> new WrittenMasks(files, published(), progress));
         return video ->
                 masks.contains(OutputSnapshot.masksOf(video)) && there.get().areWholeSince(video.info(), time.get());
     }

@@ -156,7 +156,7 @@ public record Planner(PipelineConfig config, List<Proposer> proposers, Optional<
         return proposers.stream()
                 .filter(proposer -> (proposer.segmenter() instanceof FinalMasks) == finalMasks)
                 .map(Proposer::stages)
-                .map(stages -> stages.get(stages.size() - 1).name())
+                .map(stages -> stages.getLast().name())
                 .distinct()
                 .toList();
     }

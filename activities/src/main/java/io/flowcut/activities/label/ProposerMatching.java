@@ -261,7 +261,7 @@ record ProposerMatching(Host host, VideoInfo video, VideoWork work, StepProgress
         if (proposers.get(0).role() instanceof Role.KeepsGivenMasks given) {
             all.set(0, given.insertion().into(all.get(0), video, host.store(), spill, progress));
         }
-        List<Track> tracks = all.get(all.size() - 1);
+        List<Track> tracks = all.getLast();
         for (int i = all.size() - 2; i >= 0; i--) {
             Proposer stronger = proposers.get(i);
             List<Track> weak = admitted(tracks, stronger);

@@ -82,7 +82,7 @@ public final class Provenance {
                 .map(label -> all.stream()
                         .filter(one -> one.isCalled(label))
                         .findFirst()
-                        .orElse(all.get(all.size() - 1)))
+                        .orElse(all.getLast()))
                 .toList();
         return all.stream().filter(named::contains).toList();
     }

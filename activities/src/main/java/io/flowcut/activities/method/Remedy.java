@@ -40,6 +40,6 @@ public record Remedy(String words, BiPredicate<VideoInfo, PipelineConfig> inUse)
         if (all.size() < 2) {
             return all.isEmpty() ? "correcting them with flowcut review" : all.get(0);
         }
-        return String.join(", ", all.subList(0, all.size() - 1)) + ", or " + all.get(all.size() - 1);
+        return String.join(", ", all.subList(0, all.size() - 1)) + ", or " + all.getLast();
     }
 }

@@ -34,7 +34,7 @@ public final class MasksByFrame<T> {
             if (masks.isEmpty()) {
                 continue;
             }
-            int last = masks.get(masks.size() - 1).frame();
+            int last = masks.getLast().frame();
             Span<T> span = new Span<>(i, tracks.get(i), masks, masks.get(0).frame(), last);
             for (int block = span.first() / BLOCK; block <= span.last() / BLOCK; block++) {
                 blocks.computeIfAbsent(block, none -> new ArrayList<>(2)).add(span);

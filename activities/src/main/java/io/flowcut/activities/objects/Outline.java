@@ -147,7 +147,7 @@ public final class Outline {
         for (int i = from + 1; i < to; i++) {
             double x = ring[2 * i] - fromX;
             double y = ring[2 * i + 1] - fromY;
-            double at = long2 == 0 ? 0 : Math.max(0, Math.min(1, (x * alongX + y * alongY) / long2));
+            double at = long2 == 0 ? 0 : Math.clamp((x * alongX + y * alongY) / long2, 0, 1);
             double offX = x - at * alongX;
             double offY = y - at * alongY;
             if (offX * offX + offY * offY > worstDistance) {

@@ -76,6 +76,6 @@ public record Track(
 
     /** The frames from its first to its last one. */
     public FrameRange span() {
-        return new FrameRange(masks.get(0).frame(), masks.get(masks.size() - 1).frame() + 1);
+        return new FrameRange(masks.get(0).frame(), masks.getLast().frame() + 1);
     }
 }

@@ -111,7 +111,7 @@ public record OutputManifest(
 
     /** The same with the corrections that the labels have. */
     public ArtifactRef corrected() {
-        return references.get(references.size() - 1);
+        return references.getLast();
     }
 
     /** The name of the manifest in the store. */

@@ -71,7 +71,7 @@ public final class Thumbnails {
                 .mapToObj(page -> name.frames(frames(range, page)).hex())
                 .toList();
         Supplier<VideoInfo> video =
-                Suppliers.memoize(() -> FrameSample.listed(storage, uri, digest, fingerprint, progress))::get;
+                Suppliers.memoize(() -> FrameSample.listed(storage, uri, digest, fingerprint, progress));
         return FrameSample.ifReadable(() -> {
             Format format =
                     StoredJson.computeIfAbsent(store, name.hex(), Format.class, () -> format(video.get(), store));

@@ -100,7 +100,7 @@ public record VideoEnds(List<byte[]> head, List<byte[]> tail) {
     }
 
     private boolean isContinuedBy(List<byte[]> next) {
-        byte[] last = tail.get(tail.size() - 1);
+        byte[] last = tail.getLast();
         byte[] first = next.get(0);
         int before = distance(last, tail.get(tail.size() - 1 - STEP));
         int after = distance(first, next.get(STEP));

@@ -85,7 +85,7 @@ public final class Appearance {
 
     /** Most things are nearly grey, so the bins are narrow there. */
     private static double chroma(int value) {
-        double away = Math.max(-1, Math.min(1, (value - GREY) / VIVID));
+        double away = Math.clamp((value - GREY) / VIVID, -1, 1);
         return (CHROMA_BINS - 1) * (1 + Math.signum(away) * Math.pow(Math.abs(away), 0.7)) / 2;
     }
 

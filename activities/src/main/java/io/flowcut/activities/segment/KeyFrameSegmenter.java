@@ -64,7 +64,7 @@ public record KeyFrameSegmenter(
 
     /** A SAM is looked for at its first use, since flowcut plan describes steps whose models are not there yet. */
     static Supplier<ModelFolder> lazily(ModelRuntime runtime, String sam) {
-        return Suppliers.memoize(() -> Architectures.find(runtime.cache(), sam, ModelCard.Kind.OUTLINE))::get;
+        return Suppliers.memoize(() -> Architectures.find(runtime.cache(), sam, ModelCard.Kind.OUTLINE));
     }
 
     /** For a proposer all of whose objects have masks. */

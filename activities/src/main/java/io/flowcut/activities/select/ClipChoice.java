@@ -60,7 +60,7 @@ public record ClipChoice(List<Clip> clips, List<Recording> recordings) {
         static Recording of(String name, Scan scan) {
             List<Scan.Shot> shots = scan.shots();
             double start = shots.isEmpty() ? 0 : shots.get(0).start();
-            double end = shots.isEmpty() ? 0 : shots.get(shots.size() - 1).end();
+            double end = shots.isEmpty() ? 0 : shots.getLast().end();
             List<Scan.Sample> samples = scan.samples();
             byte[] timeline = new byte[Math.min(MOST_INTERVALS, samples.size())];
             int empty = 0;

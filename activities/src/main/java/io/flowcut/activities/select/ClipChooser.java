@@ -94,7 +94,7 @@ public final class ClipChooser {
     }
 
     private static void remember(List<Signature> seen, Signature signature) {
-        if (seen.isEmpty() || !seen.get(seen.size() - 1).equals(signature)) {
+        if (seen.isEmpty() || !seen.getLast().equals(signature)) {
             seen.add(signature);
         }
     }

@@ -89,7 +89,7 @@ public record Scan(List<Shot> shots) {
 
     private static Shot merge(List<Shot> pieces) {
         Shot first = pieces.get(0);
-        Shot last = pieces.get(pieces.size() - 1);
+        Shot last = pieces.getLast();
         return new Shot(
                 new FrameRange(first.frames.first(), last.frames.end()),
                 first.start,
@@ -160,7 +160,7 @@ public record Scan(List<Shot> shots) {
             double seconds = in.readDouble();
             float activity = in.readFloat();
             Optional<Signature> object = in.readBoolean() ? Optional.of(Signature.read(in)) : Optional.empty();
-            Signature scene = in.readBoolean() ? samples.get(samples.size() - 1).scene : Signature.read(in);
+            Signature scene = in.readBoolean() ? samples.getLast().scene : Signature.read(in);
             samples.add(new Sample(frame, seconds, activity, object, scene));
         }
         return samples;

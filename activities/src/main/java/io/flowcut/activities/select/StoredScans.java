@@ -14,7 +14,7 @@ public final class StoredScans {
 
     public StoredScans(Storage storage, ModelRuntime runtime) {
         this.storage = storage;
-        scanner = Suppliers.memoize(() -> new VideoScanner(runtime))::get;
+        scanner = Suppliers.memoize(() -> new VideoScanner(runtime));
     }
 
     public Storage storage() {

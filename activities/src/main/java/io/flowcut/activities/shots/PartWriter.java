@@ -47,7 +47,7 @@ public final class PartWriter {
         this.progress = progress;
         int stored =
                 countStored(ComputedList.of(chunks, chunk -> key.apply(chunk).hex()));
-        int frames = chunks.get(chunks.size() - 1).end();
+        int frames = chunks.getLast().end();
         open = chunks.listIterator(stored);
         missing = stored == chunks.size() ? frames : chunks.get(stored).first();
         parts = IntStream.range(0, shots.size())
@@ -63,7 +63,7 @@ public final class PartWriter {
      * since. The reader of that chunk has the video begin again, and then the last chunk is there, and all are looked up.
      */
     private int countStored(List<String> keys) {
-        if (keys.size() > FEW_CHUNKS && !store.has(keys.get(keys.size() - 1))) {
+        if (keys.size() > FEW_CHUNKS && !store.has(keys.getLast())) {
             return Bisection.count(keys.size(), chunk -> store.has(keys.get(chunk)));
         }
         return store.countLeading(keys, progress.counting("chunks looked up", keys.size())::finished);

@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import com.google.common.collect.Lists;
 import io.flowcut.workflows.video.Box;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +43,7 @@ public record BlobSeparation(int count, double usualArea) {
                     .toList());
             divided.add(new ArrayList<>());
         }
-        for (List<Sighting> object : follow(Lists.reverse(whole), /* all= */ true)) {
+        for (List<Sighting> object : follow(whole.reversed(), /* all= */ true)) {
             object.forEach(seen -> divided.get(seen.frame()).add(seen));
         }
         return follow(divided, /* all= */ false);

@@ -96,7 +96,7 @@ record DetectedTracks(TrackingRules rules, IntToDoubleFunction clock, MaskSpill 
 
     private Track track(List<TrackMask> masks, List<Run> runs, String name) {
         MaskSpill.Builder own = spill.builder();
-        masks.subList(runs.get(0).from(), runs.get(runs.size() - 1).end()).forEach(own::add);
+        masks.subList(runs.get(0).from(), runs.getLast().end()).forEach(own::add);
         int confident = runs.stream().mapToInt(Run::confident).sum();
         int agreeing = runs.stream()
                 .filter(run -> run.name().equals(name))

@@ -178,7 +178,7 @@ record Divisions(List<Track> tracks, MasksByFrame<Track> masks) {
     }
 
     private static Rle last(Track track) {
-        return track.masks().get(track.masks().size() - 1).mask();
+        return track.masks().getLast().mask();
     }
 
     private Optional<Seen<Track>> around(Rle mask, int frame) {

@@ -64,7 +64,7 @@ final class Individuals {
             traits = traits.with(fragment.traits());
             scores += track.score() * own.size();
             longest = own.size() > longest.masks().size() ? track : longest;
-            last = own.get(own.size() - 1);
+            last = own.getLast();
             Ellipse end = Ellipse.of(last.mask());
             Ellipse before = Ellipse.of(own.get(Math.max(0, own.size() - 2)).mask());
             expected = end.moved(end.x() - before.x(), end.y() - before.y());

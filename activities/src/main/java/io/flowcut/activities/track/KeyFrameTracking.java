@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
@@ -96,7 +95,7 @@ final class KeyFrameTracking {
             track();
             List<Motion> steps =
                     Stream.concat(since.stream().skip(1), Stream.of(motion)).toList();
-            back = FlowPath.chain(Lists.reverse(steps), FlowPair::backward);
+            back = FlowPath.chain(steps.reversed(), FlowPair::backward);
             waiting = objects.get();
             since.clear();
             keys.add(frames);

@@ -1,6 +1,5 @@
 package io.flowcut.activities.track;
 
-import com.google.common.collect.Lists;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowPair;
 import io.flowcut.activities.objects.BoxedMask;
@@ -192,7 +191,7 @@ public record MaskInterpolation(
         private FlowPair chained(int step) {
             return new FlowPair(
                     FlowPath.chain(motion.subList(step, length), FlowPair::forward),
-                    FlowPath.chain(Lists.reverse(motion.subList(1, step + 1)), FlowPair::backward));
+                    FlowPath.chain(motion.subList(1, step + 1).reversed(), FlowPair::backward));
         }
 
         private void blend(Filling owner, TrackMask before, TrackMask after) {

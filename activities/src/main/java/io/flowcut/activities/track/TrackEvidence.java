@@ -126,7 +126,7 @@ final class TrackEvidence {
                 .mapToDouble(other ->
                         alikeInShape(one, other) * Ramp.of(one.traits().colourDistance(other.traits()), 0.3, 0.1))
                 .sum();
-        return Ramp.of(alike / Math.max(1, Math.min(5, examples.size())), 0.1, 0.5);
+        return Ramp.of(alike / Math.clamp(examples.size(), 1, 5), 0.1, 0.5);
     }
 
     private static double alikeInShape(Fragment one, Fragment other) {
@@ -164,7 +164,7 @@ final class TrackEvidence {
 
     private double permanence(Fragment one) {
         List<TrackMask> masks = one.track().masks();
-        double sudden = Stream.of(masks.get(0), masks.get(masks.size() - 1))
+        double sudden = Stream.of(masks.get(0), masks.getLast())
                 .filter(end -> end.frame() > 0 && end.frame() < frames - 1)
                 .mapToDouble(end -> end.mask().touchesBorder() ? 0.5 : 1)
                 .sum();

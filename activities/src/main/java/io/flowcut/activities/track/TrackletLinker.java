@@ -293,8 +293,8 @@ record TrackletLinker(
         Sighting end = before.get(0);
         Sighting start = after.get(0);
         int gap = start.frame() - end.frame();
-        double[] out = speed(before.get(before.size() - 1), end);
-        double[] in = speed(start, after.get(after.size() - 1));
+        double[] out = speed(before.getLast(), end);
+        double[] in = speed(start, after.getLast());
         double[] expected = carry(end, start.frame());
         double miss = Double.POSITIVE_INFINITY;
         for (double[] weights : new double[][] {{1, 0}, {0, 1}, {0.5, 0.5}, {0, 0}}) {

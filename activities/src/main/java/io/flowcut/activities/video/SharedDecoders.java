@@ -156,7 +156,7 @@ public final class SharedDecoders implements AutoCloseable {
             return own.stream().filter(decoder -> !decoder.busy).findFirst().orElse(own.get(0));
         }
         decoders.add(new Shared(file, open.get()));
-        return decoders.get(decoders.size() - 1);
+        return decoders.getLast();
     }
 
     /** Takes a decoder that is free; else it waits until any is given back, and returns false. */

@@ -151,7 +151,7 @@ class EvaluationTest {
         BufferedImage picture = new BufferedImage(size, size, BufferedImage.TYPE_BYTE_GRAY);
         for (int y = 0; y < size; y++) {
             for (int x = 0; x < size; x++) {
-                picture.getRaster().setSample(x, y, 0, Math.max(0, Math.min(255, level.applyAsInt(x, y))));
+                picture.getRaster().setSample(x, y, 0, Math.clamp(level.applyAsInt(x, y), 0, 255));
             }
         }
         Files.createDirectories(folder);

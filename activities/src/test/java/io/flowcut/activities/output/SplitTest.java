@@ -255,7 +255,7 @@ class SplitTest {
     }
 
     private static double cover(double distance) {
-        return Math.max(0, Math.min(1, 2 - Math.abs(distance)));
+        return Math.clamp(2 - Math.abs(distance), 0, 1);
     }
 
     private static Split.Video film(

@@ -92,7 +92,7 @@ class ShotChangesTest {
     void aDissolveAndAFadeThroughBlackEachBeginOneShotInTheirMiddle() {
         for (double half : new double[] {3, 6, 15}) {
             assertThat(shotsOf((t, i) -> {
-                        double share = Math.max(0, Math.min(1, 0.5 + (t - 30) / half / 2));
+                        double share = Math.clamp(0.5 + (t - 30) / half / 2, 0, 1);
                         return (1 - share) * scene(40, 0, i) + share * scene(60, 0, i);
                     }))
                     .containsExactly(0, 30);

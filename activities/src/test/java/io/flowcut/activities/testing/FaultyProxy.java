@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * answers 500 and 503, late answers, connections that are reset before the server heard the call, after it did, or in
  * the middle of the answer. During an outage every connection is cut. One call a connection.
  */
+@SuppressWarnings("this-escape") // No client knows the port before the constructor has returned.
 public class FaultyProxy implements AutoCloseable {
     private enum Fault {
         NONE,

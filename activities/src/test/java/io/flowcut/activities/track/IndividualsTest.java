@@ -25,10 +25,7 @@ class IndividualsTest {
             List<Rle> masks = new ArrayList<>();
             for (int i = 0; i < ends.length; i += 2) {
                 Rle mask = Rle.ofBox(Box.between(ends[i], 10, ends[i + 1], 30), 400, 40);
-                masks.add(
-                        i > 0 && mask.iou(masks.get(masks.size() - 1)) > 0
-                                ? mask.or(masks.remove(masks.size() - 1))
-                                : mask);
+                masks.add(i > 0 && mask.iou(masks.getLast()) > 0 ? mask.or(masks.removeLast()) : mask);
             }
             List<FrameObject> objects = masks.stream()
                     .map(mask -> new FrameObject(mask, 0.9).with(null, null, Embedding.of(new float[] {1})))

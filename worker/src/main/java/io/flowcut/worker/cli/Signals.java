@@ -77,7 +77,7 @@ final class Signals {
                 }
                 Runtime.getRuntime().halt(exitCode.orElse(ExitCode.FAILED));
             };
-            var unused = timer.schedule(end, grace.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(end, grace.toMillis(), TimeUnit.MILLISECONDS);
         }
 
         /** No step depends on this process any more, so that an end at the limit has this exit code. */

@@ -111,7 +111,7 @@ record Outline(double[] x, double[] y) {
             double ey = y[j] - y[i];
             double wx = px - x[i];
             double wy = py - y[i];
-            double along = Math.max(0, Math.min(1, (wx * ex + wy * ey) / (ex * ex + ey * ey)));
+            double along = Math.clamp((wx * ex + wy * ey) / (ex * ex + ey * ey), 0, 1);
             double dx = wx - along * ex;
             double dy = wy - along * ey;
             nearest = Math.min(nearest, dx * dx + dy * dy);

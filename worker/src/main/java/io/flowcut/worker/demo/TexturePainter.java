@@ -68,7 +68,7 @@ record TexturePainter(SeededRandom random) {
             float high = sorted[sorted.length - 1 - sorted.length / 100];
             float range = Math.max(1e-6f, high - low);
             for (int i = 0; i < sum.length; i++) {
-                sum[i] = Math.max(0, Math.min(1, (sum[i] - low) / range));
+                sum[i] = Math.clamp((sum[i] - low) / range, 0, 1);
             }
             return sum;
         }
@@ -201,7 +201,7 @@ record TexturePainter(SeededRandom random) {
                     double outside = round
                             ? Math.sqrt(beyond * beyond + across * across) - radius
                             : Math.max(beyond, across - radius);
-                    double coverage = Math.max(0, Math.min(1, 0.5 - outside));
+                    double coverage = Math.clamp(0.5 - outside, 0, 1);
                     if (coverage > 0) {
                         image.blend(x, y, opacity * coverage, colour);
                     }

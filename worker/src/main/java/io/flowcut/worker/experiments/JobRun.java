@@ -218,7 +218,7 @@ public final class JobRun {
                                 event instanceof MetricsLogged logged ? logged.points().stream() : Stream.empty())
                         .filter(point -> point.key().equals("cost"))
                         .toList();
-                if (earlier.isEmpty() || earlier.get(earlier.size() - 1).value() != cost) {
+                if (earlier.isEmpty() || earlier.getLast().value() != cost) {
                     long end = outbox.end(key).orElseThrow().endMillis();
                     long step = lastStep(outbox.started(key), end) + earlier.size();
                     outbox.append(

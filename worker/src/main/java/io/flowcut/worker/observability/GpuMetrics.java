@@ -30,7 +30,7 @@ public final class GpuMetrics {
     private GpuMetrics() {}
 
     static void bind(MeterRegistry registry, Supplier<List<Gpu>> reader) {
-        Supplier<List<Gpu>> recent = Suppliers.memoizeWithExpiration(reader::get, KEPT_SECONDS, TimeUnit.SECONDS)::get;
+        Supplier<List<Gpu>> recent = Suppliers.memoizeWithExpiration(reader::get, KEPT_SECONDS, TimeUnit.SECONDS);
         for (Gpu gpu : recent.get()) {
             Supplier<Gpu> now = () -> recent.get().stream()
                     .filter(one -> one.index().equals(gpu.index()))

@@ -114,7 +114,7 @@ public final class Observability implements AutoCloseable {
     /** Waits until the metrics were read after the failure of the device, or for a little longer than the chart's interval between two readings. */
     public void awaitScrape() {
         if (endpoint.isPresent()) {
-            var unused = Uninterruptibles.awaitUninterruptibly(endpoint.get().failureScraped, LAST_SCRAPE);
+            var _ = Uninterruptibles.awaitUninterruptibly(endpoint.get().failureScraped, LAST_SCRAPE);
         }
     }
 

@@ -45,7 +45,7 @@ final class Readiness implements AutoCloseable {
         last = new Round(troubles, System.nanoTime());
         Duration pause = troubles.isEmpty() || every.compareTo(SOON) < 0 ? every : SOON;
         if (!timer.isShutdown()) {
-            var unused = timer.schedule(() -> rounds(every), pause.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(() -> rounds(every), pause.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

@@ -116,11 +116,11 @@ final class StepMetrics extends AroundActivities implements StorageListener {
         } else if (result instanceof MatchingResult matching) {
             stage(matching.stats());
         } else if (result instanceof VideoResult named) {
-            stage(named.stats().get(named.stats().size() - 1));
+            stage(named.stats().getLast());
         } else if (result instanceof VideoInfo probed) {
             stage(StepStats.timed("probe", probed.probeSeconds()));
         } else if (result instanceof DatasetResult dataset && !dataset.stats().isEmpty()) {
-            stage(dataset.stats().get(dataset.stats().size() - 1));
+            stage(dataset.stats().getLast());
         }
     }
 

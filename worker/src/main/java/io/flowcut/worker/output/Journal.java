@@ -101,7 +101,7 @@ public final class Journal implements AutoCloseable {
         files.delete(turns);
         dead.forEach(other -> other.parts().values().forEach(file -> leftovers.add(file.location())));
         turns.forEach(leftovers::remove);
-        Future<?> unused = renewal.scheduleWithFixedDelay(
+        Future<?> _ = renewal.scheduleWithFixedDelay(
                 this::tryToRenew, RENEWAL.toSeconds(), RENEWAL.toSeconds(), TimeUnit.SECONDS);
     }
 

@@ -165,7 +165,7 @@ final class Staging {
         WrittenMasks staged = new WrittenMasks(files, place, progress);
         Set<String> stagedIds = staged.videos();
         boolean replacesAll = changed.equals(Commit.Masks.ALL) && !stagedIds.isEmpty();
-        Supplier<WrittenMasks> published = Suppliers.memoize(() -> new WrittenMasks(files, root, progress))::get;
+        Supplier<WrittenMasks> published = Suppliers.memoize(() -> new WrittenMasks(files, root, progress));
         for (VideoResult video : videos) {
             int masks =
                     (replacesAll || stagedIds.contains(video.videoId()) ? staged : published.get()).count(video.info());

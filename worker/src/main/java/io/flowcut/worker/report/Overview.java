@@ -64,7 +64,7 @@ record Overview(List<TrackPath> paths, int step, List<Count> counts, boolean tim
                 missed = missing;
                 double scale = WIDTH / mask.mask().width();
                 Ellipse centre = Ellipse.of(mask.mask()).scaled(scale, scale);
-                pieces.get(pieces.size() - 1).add((int) centre.x()).add((int) centre.y());
+                pieces.getLast().add((int) centre.x()).add((int) centre.y());
             }
         }
         return new TrackPath(

@@ -156,7 +156,7 @@ final class Suspects {
         all.ends();
         return all.found.stream()
                 .filter(one -> !FrameRanges.contain(complete, one.frame()))
-                .sorted(Comparator.comparingDouble(Suspect::weight).reversed().thenComparing(Suspect::frame))
+                .sorted(Comparator.comparingDouble(Suspect::weight).reversed().thenComparingInt(Suspect::frame))
                 .limit(MOST)
                 .toList();
     }

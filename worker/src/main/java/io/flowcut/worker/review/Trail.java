@@ -40,7 +40,7 @@ record Trail(int track, List<List<Point>> pieces) {
             }
             if (begins || time % step == 0) {
                 Ellipse shape = Ellipse.of(mask.mask());
-                pieces.get(pieces.size() - 1).add(new Point(mask.frame(), (float) shape.x(), (float) shape.y()));
+                pieces.getLast().add(new Point(mask.frame(), (float) shape.x(), (float) shape.y()));
             }
             before = time;
         }

@@ -109,9 +109,7 @@ record VideoCard(
                     matched.map(LabelChanges.Matched::share).orElse(0.0).floatValue(),
                     look(info, views),
                     views.get(0).frame(),
-                    Stream.of(masks.get(0), masks.get(masks.size() - 1))
-                            .map(end)
-                            .toList(),
+                    Stream.of(masks.get(0), masks.getLast()).map(end).toList(),
                     views,
                     shape(masks)));
         }

@@ -62,7 +62,7 @@ final class DeviceGuard extends AroundActivities {
         RunningStep step = new RunningStep(
                 new AtomicBoolean(),
                 Suppliers.memoize(() -> Objects.requireNonNull(broken)
-                        .blame(info, arguments, device.hangs(), device.failure().orElseThrow()))::get);
+                        .blame(info, arguments, device.hangs(), device.failure().orElseThrow())));
         running.put(token(info), step);
         try {
             return activity.get();

@@ -46,7 +46,7 @@ public final class EmbeddedService implements TemporalService {
         client = WorkflowClient.newInstance(stubs, options.build());
         SharedTime.PROCESS.measureCpu(true);
         long period = RETENTION.toSeconds();
-        Future<?> unused = trimming.scheduleWithFixedDelay(this::trim, period, period, TimeUnit.SECONDS);
+        Future<?> _ = trimming.scheduleWithFixedDelay(this::trim, period, period, TimeUnit.SECONDS);
     }
 
     /** Whether a client is that of such a service. */

@@ -76,7 +76,7 @@ final class HistoryRetention {
         if (between <= 0) {
             return 0;
         }
-        HistoryEvent last = events.get(events.size() - 1);
+        HistoryEvent last = events.getLast();
         if (!events.get(0).getWorkflowExecutionStartedEventAttributes().hasParentWorkflowExecution()
                 || !last.hasWorkflowExecutionContinuedAsNewEventAttributes()
                 || last.getEventTime().getSeconds() >= before.getEpochSecond()) {

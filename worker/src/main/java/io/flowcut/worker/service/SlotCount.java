@@ -7,7 +7,6 @@ import io.temporal.api.taskqueue.v1.PollerInfo;
 import io.temporal.client.WorkflowClient;
 import io.temporal.worker.WorkerFactory;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -54,7 +53,7 @@ final class SlotCount {
                 count(factory.getWorkflowClient(), slotsEach);
             }
         };
-        Future<?> unused = timer.scheduleWithFixedDelay(count, 1, PERIOD_SECONDS, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(count, 1, PERIOD_SECONDS, TimeUnit.SECONDS);
     }
 
     private void count(WorkflowClient client, int slotsEach) {

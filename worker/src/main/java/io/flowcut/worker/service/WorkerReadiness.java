@@ -69,7 +69,7 @@ final class WorkerReadiness implements AutoCloseable {
     }
 
     private synchronized void probeLater() {
-        var unused = prober.schedule(this::probe, PROBE.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = prober.schedule(this::probe, PROBE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void probe() {

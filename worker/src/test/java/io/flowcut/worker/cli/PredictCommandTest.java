@@ -3,7 +3,6 @@ package io.flowcut.worker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Lists;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.models.architecture.Texture;
 import io.flowcut.activities.objects.Rle;
@@ -38,7 +37,7 @@ class PredictCommandTest extends CommandTest {
         List<Point> both = List.of(
                 new Point(random.nextInt(2, 46), random.nextInt(2, 94)),
                 new Point(random.nextInt(82, 126), random.nextInt(2, 94)));
-        return seed % 2 == 0 ? both : Lists.reverse(both);
+        return seed % 2 == 0 ? both : both.reversed();
     }
 
     /** A berry and a plum of 32x24 pixels, on a part of a texture. */

@@ -78,7 +78,7 @@ class EditedVideoTest {
         Take first = red(30, 2.4);
         Take second = Take.of(2, new int[] {70, 70, 70}, new int[] {40, 180, 100}, 34, 2.2);
         Path video = film(25, 40, (t, pixel, channel) -> {
-            double share = Math.max(0, Math.min(1, (t - 15) / 10.0));
+            double share = Math.clamp((t - 15) / 10.0, 0, 1);
             return (1 - share) * first.level(t, pixel, channel) + share * second.level(t, pixel, channel);
         });
 

@@ -73,7 +73,7 @@ class PredictEndToEndTest {
 
     private JsonNode lastLine() throws IOException {
         List<String> lines = out.toString().lines().toList();
-        return new ObjectMapper().readTree(lines.get(lines.size() - 1));
+        return new ObjectMapper().readTree(lines.getLast());
     }
 
     @Test

@@ -533,8 +533,7 @@ class CombinedFeaturesTest {
             "dataset", "assemble", out(), "--out", to.toString(), "--set", "assembly.minScore=0", "--json"
         };
         List<String> summary = succeed(assemble).out().lines().toList();
-        JsonNode leftOut =
-                Json.COMPACT.readTree(summary.get(summary.size() - 1)).at("/dropped/objects");
+        JsonNode leftOut = Json.COMPACT.readTree(summary.getLast()).at("/dropped/objects");
         Map<String, Rle> ignored = new HashMap<>();
         for (String line : Files.readAllLines(to.resolve("videos.jsonl"))) {
             JsonNode video = Json.COMPACT.readTree(line);

@@ -138,7 +138,7 @@ class DatasetScaleTest {
         for (String run = firstRun; !run.isEmpty(); ) {
             List<HistoryEvent> history = client.fetchHistory("scale", run).getEvents();
             largest.note(history);
-            run = history.get(history.size() - 1)
+            run = history.getLast()
                     .getWorkflowExecutionContinuedAsNewEventAttributes()
                     .getNewExecutionRunId();
         }

@@ -27,6 +27,8 @@ public final class JavaCommand {
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
+    private static final String NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
+
     private JavaCommand() {}
 
     public static List<String> of(String main, List<String> arguments) {
@@ -38,6 +40,8 @@ public final class JavaCommand {
                 JAVA,
                 option,
                 "-Xmx512m",
+                NATIVE_ACCESS,
+                "--sun-misc-unsafe-memory-access=allow",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 // The tests' own process has verified the same classes, and each start would do it again.
@@ -85,6 +89,7 @@ public final class JavaCommand {
                     List.of(
                             JAVA,
                             "-Xshare:dump",
+                            NATIVE_ACCESS,
                             "-XX:SharedClassListFile=list",
                             "-XX:SharedArchiveFile=jsa",
                             "-cp",

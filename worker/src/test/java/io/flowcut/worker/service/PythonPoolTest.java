@@ -91,7 +91,7 @@ class PythonPoolTest {
             ProgramProcess doomed = cluster.worker("--queues", "gpu", python, poolCache());
             Cluster.eventually(() -> assertThat(noted(journal, "hang")).isNotEmpty());
             List<String> loads = noted(journal, "load");
-            String hanging = loads.get(loads.size() - 1);
+            String hanging = loads.getLast();
             assertThat(PythonModelFiles.runs(hanging)).isTrue();
             doomed.kill();
             Cluster.eventually(() -> assertThat(PythonModelFiles.runs(hanging)).isFalse());

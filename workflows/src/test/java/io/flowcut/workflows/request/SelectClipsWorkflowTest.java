@@ -102,7 +102,7 @@ class SelectClipsWorkflowTest {
         assertThat(runs)
                 .hasSizeGreaterThan(1)
                 .allSatisfy(run -> assertThat(run.getEvents()).hasSizeLessThan(2000));
-        LabellingWorkers.replay(runs.get(runs.size() - 1));
+        LabellingWorkers.replay(runs.getLast());
     }
 
     @Test

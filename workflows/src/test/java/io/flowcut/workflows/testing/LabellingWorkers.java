@@ -236,7 +236,7 @@ public final class LabellingWorkers {
         while (!run.isEmpty()) {
             WorkflowExecutionHistory history = client().fetchHistory(workflowId, run);
             runs.add(history);
-            HistoryEvent last = history.getEvents().get(history.getEvents().size() - 1);
+            HistoryEvent last = history.getEvents().getLast();
             run = last.getWorkflowExecutionContinuedAsNewEventAttributes().getNewExecutionRunId();
         }
         return runs;

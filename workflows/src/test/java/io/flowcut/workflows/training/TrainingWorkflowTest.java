@@ -241,7 +241,7 @@ class TrainingWorkflowTest {
                                 "training diverged: step 30: the loss is NaN, after 2 halvings of the learning rate;"
                                         + " try a smaller training.learningRate than "
                                         + TrainingLoopConfig.DEFAULT.learningRate())));
-        assertThat(steps.calls.get(steps.calls.size() - 1)).startsWith("FAILED training diverged");
+        assertThat(steps.calls.getLast()).startsWith("FAILED training diverged");
     }
 
     @Test
@@ -319,7 +319,7 @@ class TrainingWorkflowTest {
         assertThatThrownBy(() -> stub.getResult(TrainResult.class))
                 .isInstanceOf(WorkflowFailedException.class)
                 .hasCauseInstanceOf(CanceledFailure.class);
-        assertThat(steps.calls.get(steps.calls.size() - 1)).startsWith("KILLED ");
+        assertThat(steps.calls.getLast()).startsWith("KILLED ");
         assertThat(steps.calls).doesNotContain("publish 1");
     }
 

@@ -80,6 +80,6 @@ public final class ReadAhead<T> implements AutoCloseable {
     public void close() {
         forget();
         reader.shutdown();
-        var unused = Uninterruptibles.awaitTerminationUninterruptibly(reader, 1, TimeUnit.MINUTES);
+        var _ = Uninterruptibles.awaitTerminationUninterruptibly(reader, 1, TimeUnit.MINUTES);
     }
 }

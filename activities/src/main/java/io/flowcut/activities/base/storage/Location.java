@@ -151,7 +151,7 @@ public final class Location {
     /** The last of its names; empty for the root of a disk. */
     public String name() {
         List<String> names = names();
-        return names.isEmpty() ? "" : names.get(names.size() - 1);
+        return names.isEmpty() ? "" : names.getLast();
     }
 
     /** A name without its ending; the whole name when it has none. */

@@ -353,7 +353,7 @@ final class S3Files implements FileSystem {
             List<Entry> page = pages.next();
             Map<String, Entry> sources =
                     Maps.uniqueIndex(page, source -> source.location().in(from));
-            String last = page.get(page.size() - 1).location().in(from);
+            String last = page.getLast().location().in(from);
             Set<Entry> missing = new LinkedHashSet<>(page);
             List<Location> others = new ArrayList<>();
             while (targets.hasNext()) {

@@ -270,7 +270,7 @@ public final class MotEvaluator {
             List<String> names = truth.names();
             boolean sparse = !truth.text()
                     && names.stream().allMatch(name -> name.matches("\\d{1,9}"))
-                    && Integer.parseInt(names.get(names.size() - 1)) - Integer.parseInt(names.get(0)) >= names.size();
+                    && Integer.parseInt(names.getLast()) - Integer.parseInt(names.get(0)) >= names.size();
             // Masks of some frames alone are named by their frames' numbers, from 0 unless all frames from 1 have one.
             return frame -> sparse ? Integer.parseInt(names.get(frame - 1)) + first.predicted() : frame + first.shift();
         }

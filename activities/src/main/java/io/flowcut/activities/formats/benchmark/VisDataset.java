@@ -49,7 +49,7 @@ final class VisDataset implements LabelledDataset {
             if (!nextPart) {
                 entries.add(new ArrayList<>());
             }
-            entries.get(entries.size() - 1).add(entry);
+            entries.getLast().add(entry);
             last = entry;
         }
         Set<String> names = new HashSet<>();
@@ -183,7 +183,7 @@ final class VisDataset implements LabelledDataset {
         for (VisFile.Video part : entries.get(video.index())) {
             for (VisFile.Entry annotation : file.annotationsOf(part)) {
                 List<VisFile.Entry> pieces = byNumber.get(annotation.trackId());
-                if (pieces == null || pieces.get(pieces.size() - 1).videoId() == part.id()) {
+                if (pieces == null || pieces.getLast().videoId() == part.id()) {
                     pieces = new ArrayList<>(1);
                     tracks.add(pieces);
                     byNumber.put(annotation.trackId(), pieces);

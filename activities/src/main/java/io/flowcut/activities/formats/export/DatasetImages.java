@@ -72,9 +72,9 @@ public final class DatasetImages {
     private final Location folder;
     private final Map<String, SourceVideo> sources;
     private final boolean severalRegions;
-    private final Supplier<Map<String, VideoResult>> recorded = Suppliers.memoize(this::readResults)::get;
+    private final Supplier<Map<String, VideoResult>> recorded = Suppliers.memoize(this::readResults);
     private final Supplier<FrameRecords> frameRecords;
-    private final Supplier<Boolean> reachesStore = Suppliers.memoize(this::tryStore)::get;
+    private final Supplier<Boolean> reachesStore = Suppliers.memoize(this::tryStore);
 
     /** @param folder where the dataset lies */
     public DatasetImages(LabelledDataset dataset, Location folder, Storage storage) {
@@ -88,7 +88,7 @@ public final class DatasetImages {
                 ? Optional.of(StoredSummary.read(new LabelFiles(storage.files()), folder.uri()))
                 : Optional.empty();
         sources = run.map(StoredSummary::byId).orElse(Map.of());
-        frameRecords = Suppliers.memoize(() -> new FrameRecords(storage.files(), folder))::get;
+        frameRecords = Suppliers.memoize(() -> new FrameRecords(storage.files(), folder));
         severalRegions = run.filter(one -> areSeveral(one.config().region())).isPresent();
     }
 
@@ -179,7 +179,7 @@ public final class DatasetImages {
 
     private boolean tryStore() {
         try {
-            var unused = recorded.get();
+            var _ = recorded.get();
             return true;
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.STORAGE);

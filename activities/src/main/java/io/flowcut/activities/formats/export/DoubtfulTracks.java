@@ -60,7 +60,7 @@ public final class DoubtfulTracks {
     public static Doubt judge(LabelledVideo video, int[] labelled, LabelledTrack track, List<Integer> shots) {
         List<TrackMask> masks = track.masks();
         TrackMask first = masks.get(0);
-        TrackMask last = masks.get(masks.size() - 1);
+        TrackMask last = masks.getLast();
         double doubt = 0;
         List<String> why = new ArrayList<>();
         if (track.score() < LOW_SCORE) {

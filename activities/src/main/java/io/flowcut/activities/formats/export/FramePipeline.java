@@ -69,8 +69,8 @@ final class FramePipeline implements AutoCloseable {
                     work.run();
                     return video;
                 },
-                unused -> {},
-                unused -> {});
+                _ -> {},
+                _ -> {});
     }
 
     /**

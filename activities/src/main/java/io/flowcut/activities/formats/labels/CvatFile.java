@@ -82,7 +82,7 @@ public record CvatFile(List<CvatTask> tasks, List<String> labels, List<String> u
                     case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA -> text.append(xml.getText());
                     case XMLStreamConstants.END_ELEMENT -> {
                         meta.end(open, text.toString(), element);
-                        open.remove(open.size() - 1);
+                        open.removeLast();
                     }
                     default -> {}
                 }

@@ -63,7 +63,7 @@ final class CvatMeta {
 
     /** Takes an element that begins, by the names of those that are open. */
     void begin(List<String> open) {
-        if (TASKS.contains(open.get(open.size() - 1)) && parent(open).matches("meta|tasks")) {
+        if (TASKS.contains(open.getLast()) && parent(open).matches("meta|tasks")) {
             drafts.add(new Draft());
         }
     }
@@ -80,7 +80,7 @@ final class CvatMeta {
             labels.add(text);
         } else if (parent.equals("label") && element.name().equals("parent") && !labels.isEmpty()) {
             // A point of a skeleton is no class.
-            labels.remove(labels.size() - 1);
+            labels.removeLast();
         }
         if (!TASKS.contains(parent) && !parent.equals("meta") && !parent.equals("original_size")) {
             return;
@@ -109,7 +109,7 @@ final class CvatMeta {
         if (drafts.isEmpty()) {
             drafts.add(new Draft());
         }
-        return drafts.get(drafts.size() - 1);
+        return drafts.getLast();
     }
 
     /** The label list of the task or project, in order. */

@@ -87,6 +87,6 @@ public record CvatTask(
     /** What people call it. */
     @Override
     public String toString() {
-        return names.isEmpty() ? "a job" : "\"" + names.get(names.size() - 1) + "\"";
+        return names.isEmpty() ? "a job" : "\"" + names.getLast() + "\"";
     }
 }

@@ -57,7 +57,7 @@ final class Dino extends ConfiguredLayer {
         for (Block block : blocks.subList(0, blocks.size() - 1)) {
             tokens = pass.apart(tokens, block::apply);
         }
-        Block last = blocks.get(blocks.size() - 1);
+        Block last = blocks.getLast();
         return last.keys.apply(pass, last.before.apply(pass, tokens));
     }
 }

@@ -47,7 +47,8 @@ public final class MaskProducts {
             String operator = node.getOpType();
             if (operator.equals("Neg")) {
                 negated.add(node.getOutput(0));
-            } else if (operator.equals("Concat") && negated.contains(Iterables.getLast(node.getInputList()))) {
+            } else if (operator.equals("Concat")
+                    && negated.contains(node.getInputList().getLast())) {
                 kernels.add(node.getOutput(0));
             } else if (operator.equals("MatMul") && kernels.contains(node.getInput(0))) {
                 // Kernels times features are the logits of masks.

@@ -9,7 +9,6 @@ import ai.onnx.proto.OnnxMl.NodeProto;
 import ai.onnx.proto.OnnxMl.TensorProto;
 import ai.onnx.proto.OnnxMl.TensorShapeProto;
 import ai.onnx.proto.OnnxMl.ValueInfoProto;
-import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -164,7 +163,7 @@ public final class OnnxGraph {
     private void copy(GraphProto other, Set<String> given, List<String> outputs) {
         Set<String> needed = new HashSet<>(outputs);
         Deque<NodeProto> nodes = new ArrayDeque<>();
-        for (NodeProto node : Lists.reverse(other.getNodeList())) {
+        for (NodeProto node : other.getNodeList().reversed()) {
             if (node.getOutputList().stream().anyMatch(name -> needed.contains(name) && !given.contains(name))) {
                 needed.addAll(node.getInputList());
                 nodes.addFirst(node);
@@ -195,14 +194,11 @@ public final class OnnxGraph {
 
     private static AttributeProto attribute(String name, Object value) {
         AttributeProto.Builder attribute = AttributeProto.newBuilder().setName(name);
-        if (value instanceof long[] integers) {
-            attribute.setType(AttributeType.INTS).addAllInts(Longs.asList(integers));
-        } else if (value instanceof Float number) {
-            attribute.setType(AttributeType.FLOAT).setF(number);
-        } else if (value instanceof Integer number) {
-            attribute.setType(AttributeType.INT).setI(number);
-        } else {
-            attribute.setType(AttributeType.STRING).setS(ByteString.copyFromUtf8(value.toString()));
+        switch (value) {
+            case long[] integers -> attribute.setType(AttributeType.INTS).addAllInts(Longs.asList(integers));
+            case Float number -> attribute.setType(AttributeType.FLOAT).setF(number);
+            case Integer number -> attribute.setType(AttributeType.INT).setI(number);
+            default -> attribute.setType(AttributeType.STRING).setS(ByteString.copyFromUtf8(value.toString()));
         }
         return attribute.build();
     }

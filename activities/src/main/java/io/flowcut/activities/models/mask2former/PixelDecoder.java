@@ -2,7 +2,6 @@ package io.flowcut.activities.models.mask2former;
 
 import ai.djl.ndarray.NDArray;
 import ai.djl.nn.Activation;
-import com.google.common.collect.Lists;
 import io.flowcut.activities.models.layers.Layer;
 import io.flowcut.activities.models.layers.Layers;
 import io.flowcut.activities.models.layers.Layers.Convolution;
@@ -89,9 +88,7 @@ final class PixelDecoder extends Layer {
         }
         NDArray decoded = fine;
         return new Pyramid(
-                Lists.reverse(attended),
-                masks.apply(pass, decoded),
-                foreground.map(layer -> layer.apply(pass, decoded)));
+                attended.reversed(), masks.apply(pass, decoded), foreground.map(layer -> layer.apply(pass, decoded)));
     }
 
     /** Adds a convolution with a group normalisation. */

@@ -145,7 +145,7 @@ final class ModelProcess implements AutoCloseable {
     private Future<?> deadline() {
         CompletableFuture<Boolean> deadline =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS);
-        var unused = deadline.thenRun(() -> {
+        var _ = deadline.thenRun(() -> {
             timedOut = true;
             stop();
         });

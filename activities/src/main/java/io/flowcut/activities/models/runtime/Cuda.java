@@ -28,7 +28,7 @@ public record Cuda(int gpus, Optional<String> obstacle) {
     private static final int NO_DEVICE = 100;
 
     /** Asked once a process: DJL, too, looks for the runtime only once. */
-    private static final Supplier<Cuda> MACHINE = Suppliers.memoize(Cuda::probe)::get;
+    private static final Supplier<Cuda> MACHINE = Suppliers.memoize(Cuda::probe);
 
     public static Cuda ofThisMachine() {
         return MACHINE.get();

@@ -39,7 +39,7 @@ public final class DeviceWatch {
     private record Call(String what, Thread thread, AtomicInteger seconds) {}
 
     private DeviceWatch() {
-        var unused = Executors.newSingleThreadScheduledExecutor(new ThreadFactoryBuilder()
+        var _ = Executors.newSingleThreadScheduledExecutor(new ThreadFactoryBuilder()
                         .setNameFormat("device watch")
                         .setDaemon(true)
                         .build())

@@ -2,7 +2,6 @@ package io.flowcut.activities.models.sam2;
 
 import ai.djl.ndarray.NDArray;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Lists;
 import io.flowcut.activities.models.layers.ConfiguredLayer;
 import io.flowcut.activities.models.layers.Pass;
 import java.util.List;
@@ -13,8 +12,9 @@ import java.util.List;
  */
 final class FeaturePyramid extends ConfiguredLayer {
     /** From the finest level to the coarsest; the file has the coarsest first. */
-    private final List<Pointwise> maps =
-            Lists.reverse(parts("convs.", config.path("backbone_channel_list").size(), this::map));
+    private final List<Pointwise> maps = parts(
+                    "convs.", config.path("backbone_channel_list").size(), this::map)
+            .reversed();
 
     /** @param config the part of config.json that is about the encoder of images */
     FeaturePyramid(JsonNode config) {

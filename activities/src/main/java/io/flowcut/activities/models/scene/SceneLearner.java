@@ -92,7 +92,7 @@ final class SceneLearner implements Learner {
         labelled = read(frames, scale, LABELLED_PIXELS);
         double pixels = labelled.get(0).owners().length;
         int count = (int) Math.min(UNLABELLED_FRAMES, Math.ceil(UNLABELLED_PIXELS / pixels));
-        unlabelled = Suppliers.memoize(() -> read(clips.unlabelledFrames(count), scale, UNLABELLED_PIXELS))::get;
+        unlabelled = Suppliers.memoize(() -> read(clips.unlabelledFrames(count), scale, UNLABELLED_PIXELS));
         view = SceneView.of(scale, labelled);
         networks = new Pair(config.network().channels(), clips.classes().size());
     }

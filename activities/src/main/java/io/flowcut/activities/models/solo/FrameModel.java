@@ -223,7 +223,7 @@ public final class FrameModel implements InstanceModel {
                 return FrameModel.this.predict(inputs, width, height, minScore);
             }
 
-            /** The frame twice, and an owner, a claim, a logit and some masks for each pixel of the model's size. */
+            // The frame twice, and an owner, a claim, a logit and some masks for each pixel of the model's size.
             @Override
             public long bytes() {
                 return 6L * video.width() * video.height() + 32L * width * height;

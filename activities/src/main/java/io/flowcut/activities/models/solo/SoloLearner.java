@@ -54,7 +54,7 @@ public final class SoloLearner implements Learner {
     private final EchoedSamples samples;
     private final SoloHead head;
 
-    private final Supplier<Network<Graph>> encoder = Suppliers.memoize(this::loadBackbone)::get;
+    private final Supplier<Network<Graph>> encoder = Suppliers.memoize(this::loadBackbone);
 
     /** @param runtime closed with this */
     public SoloLearner(
@@ -100,7 +100,7 @@ public final class SoloLearner implements Learner {
     @Override
     public Layer start(NDManager manager) {
         // Now, since the time that a session takes to open decides how long it is kept.
-        var unused = encoder.get();
+        var _ = encoder.get();
         head.start(manager, loop.seed());
         if (earlier.isPresent()) {
             head.arrays().forEach((name, array) -> {

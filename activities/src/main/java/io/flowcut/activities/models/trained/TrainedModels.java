@@ -154,14 +154,14 @@ public final class TrainedModels {
         return architectures.stream()
                 .filter(one -> files.stat(place.resolve(one.file())).isPresent())
                 .findFirst()
-                .orElse(architectures.get(architectures.size() - 1));
+                .orElse(architectures.getLast());
     }
 
     /** Of those that run the same file, the one that trained it. */
     private Trainable architecture(Path folder) {
         Trainable first = architecture(Location.of(folder));
         return architectures.stream()
-                .filter(one -> one != first && one.file().equals(first.file()))
+                .filter(one -> !one.equals(first) && one.file().equals(first.file()))
                 .filter(one -> one.trains(ModelDescription.read(folder).network()))
                 .findFirst()
                 .orElse(first);

@@ -79,7 +79,7 @@ public record PackedFolder(FileSystem files, Location root) {
      * @throws FlowCutException of type Storage when a part is missing that a manifest names
      */
     public void requireParts(PackedManifest manifest, Set<String> staged) {
-        Supplier<Set<String>> published = Suppliers.memoize(this::parts)::get;
+        Supplier<Set<String>> published = Suppliers.memoize(this::parts);
         for (PackedManifest.Part part : manifest.parts()) {
             if (!staged.contains(part.path()) && !published.get().contains(part.path())) {
                 throw FlowCutException.storage(root.resolve(part.path()), "missing; label again", null);

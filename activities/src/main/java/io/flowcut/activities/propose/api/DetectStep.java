@@ -144,7 +144,7 @@ public final class DetectStep implements FrameStep<DetectStep.Input> {
                 e.rethrowUnless(ErrorType.BAD_MODEL);
                 List<Integer> suspects = e instanceof FaultyResult fault ? List.of(slice.get(fault.image())) : slice;
                 String first = frameOf.apply(suspects.get(0));
-                String last = frameOf.apply(suspects.get(suspects.size() - 1));
+                String last = frameOf.apply(suspects.getLast());
                 String where = first.equals(last) ? "frame " + first : "frames " + first + " to " + last;
                 throw new FlowCutException(ErrorType.BAD_MODEL, where + ": " + e.getMessage(), e);
             }

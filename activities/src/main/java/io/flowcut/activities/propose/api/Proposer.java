@@ -52,7 +52,7 @@ public interface Proposer {
         /** That of the default method. */
         static Factory weakest() {
             List<Factory> all = all();
-            return all.get(all.size() - 1);
+            return all.getLast();
         }
 
         /** Whether it works beside those that the settings ask for. */

@@ -1,6 +1,5 @@
 package io.flowcut.activities.propose.crowd;
 
-import com.google.common.collect.Lists;
 import io.flowcut.activities.base.step.ChunkedRecords;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowPair;
@@ -105,7 +104,7 @@ final class Candidates implements AutoCloseable {
         int after = Math.min(frames() - 1, frame + gap);
         recent.keySet().removeIf(known -> known < before || known > after);
         List<Neighbour> neighbours = new ArrayList<>();
-        FlowPath.chain(Lists.reverse(motion.subList(before + 1, frame + 1)), FlowPair::backward)
+        FlowPath.chain(motion.subList(before + 1, frame + 1).reversed(), FlowPair::backward)
                 .ifPresent(flow -> neighbours.add(new Neighbour(image(before), flow)));
         RgbImage image = image(frame);
         FlowPath.chain(motion.subList(frame, after), FlowPair::forward)

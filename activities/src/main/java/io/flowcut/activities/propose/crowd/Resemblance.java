@@ -46,7 +46,7 @@ final class Resemblance {
                 .skip((long) examples.size() - nearest)
                 .average()
                 .orElse(0);
-        double share = Math.max(0, Math.min(1, (similarity - UNLIKE) / (ALIKE - UNLIKE)));
+        double share = Math.clamp((similarity - UNLIKE) / (ALIKE - UNLIKE), 0, 1);
         return new FrameObject(instance.mask(), share * Math.pow(instance.score(), POWER));
     }
 }

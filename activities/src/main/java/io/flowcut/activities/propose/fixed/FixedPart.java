@@ -88,8 +88,8 @@ record FixedPart(
                 .map(all -> all.stream().map(one -> one.candidate.blob()).toList())
                 .toList();
         for (List<Sighting> sightings : new BlobSeparation(count.each(), usualArea()).process(blobs)) {
-            boolean mayGoOn = sightings.get(0).frame() == 0
-                    || sightings.get(sightings.size() - 1).frame() == found.size() - 1;
+            boolean mayGoOn =
+                    sightings.get(0).frame() == 0 || sightings.getLast().frame() == found.size() - 1;
             if (mayGoOn || sightings.size() >= FEWEST_FRAMES) {
                 sightings.forEach(seen -> objects.get(seen.frame())
                         .add(object(seen, found.get(seen.frame()).get(seen.blob()))));
@@ -115,7 +115,7 @@ record FixedPart(
     }
 
     private FrameObject object(Sighting seen, Measured source) {
-        double clarity = Math.max(0, Math.min(1, Math.log(source.candidate.margin()) / Math.log(CLEAR)));
+        double clarity = Math.clamp(Math.log(source.candidate.margin()) / Math.log(CLEAR), 0, 1);
         double score = (FAINTEST + clarity * (CLEAREST - FAINTEST)) * (seen.alone() ? 1 : TOUCHING);
         return new FrameObject(mask(seen.pixels()), score)
                 .with(null, null, seen.pixels().appearance())

@@ -66,7 +66,7 @@ final class PixelActivity {
 
     /** From 0 to 1, for a candidate of the last frame. It must have changed twice in a row, unlike a stone that is pushed. */
     double of(Candidate candidate) {
-        Seen now = recent.get(recent.size() - 1);
+        Seen now = recent.getLast();
         double[] middle = recent.get(recent.size() / 2).values(candidate.blob(), now.pose);
         double variance = Math.min(
                 change(recent.get(0).values(candidate.blob(), now.pose), middle),

@@ -1,6 +1,5 @@
 package io.flowcut.activities.propose.foreground;
 
-import com.google.common.collect.Lists;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.image.FrameSize;
@@ -160,7 +159,7 @@ public final class Background {
                 continue;
             }
             seen++;
-            Homography way = Lists.reverse(steps.get()).stream().reduce(Homography.IDENTITY, Homography::after);
+            Homography way = steps.get().reversed().stream().reduce(Homography.IDENTITY, Homography::after);
             float[] there = objects[key * EVERY];
             float[] usualThere = usualOfKey.apply(key);
             byte[] low = least.get(key);

@@ -210,7 +210,7 @@ final class StagedPrediction implements FrameStep<StagedPrediction.Input> {
     private Supplier<FrameMotion> motion(int index) {
         RgbImage own = frame(index).reduced();
         RgbImage next = frame(index + 1).reduced();
-        return Suppliers.memoize(() -> FrameMotion.between(own, next))::get;
+        return Suppliers.memoize(() -> FrameMotion.between(own, next));
     }
 
     private Frame frame(int index) {

@@ -1,6 +1,5 @@
 package io.flowcut.activities.propose.model;
 
-import com.google.common.collect.Lists;
 import io.flowcut.activities.flow.FlowField;
 import io.flowcut.activities.flow.FlowInverter;
 import io.flowcut.activities.image.FrameSize;
@@ -28,7 +27,7 @@ record TokenWarp(FlowField flow, Tensor tokens, int frames) {
         FrameSize grid = new FrameSize(VECTORS * tokens.length(1), VECTORS * tokens.length(0));
         List<FlowField> forward = steps.stream().map(step -> step.resized(grid)).toList();
         Stream<FlowField> toKey =
-                keyIsEarlier ? Lists.reverse(forward).stream().map(new FlowInverter()::process) : forward.stream();
+                keyIsEarlier ? forward.reversed().stream().map(new FlowInverter()::process) : forward.stream();
         return new TokenWarp(toKey.reduce(FlowField::then).orElseThrow(), tokens, steps.size());
     }
 
@@ -80,7 +79,7 @@ record TokenWarp(FlowField flow, Tensor tokens, int frames) {
         }
     }
 
-    /** Java 17 vectorises this loop only if neither array has an offset. */
+    /** Java vectorises this loop best if neither array has an offset. */
     private static void add(float[] sum, float[] values, float factor) {
         for (int i = 0; i < sum.length; i++) {
             sum[i] += factor * values[i];
@@ -88,6 +87,6 @@ record TokenWarp(FlowField flow, Tensor tokens, int frames) {
     }
 
     private static int inside(int index, int length) {
-        return Math.max(0, Math.min(length - 1, index));
+        return Math.clamp(index, 0, length - 1);
     }
 }

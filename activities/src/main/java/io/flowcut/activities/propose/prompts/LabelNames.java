@@ -41,7 +41,7 @@ final class LabelNames {
     private final Map<String, List<Integer>> byName = new HashMap<>();
 
     /** The folders are listed only if some image is not named after its video. */
-    private final Supplier<Map<String, List<Integer>>> byFrame = Suppliers.memoize(this::listFrames)::get;
+    private final Supplier<Map<String, List<Integer>>> byFrame = Suppliers.memoize(this::listFrames);
 
     LabelNames(FileSystem files, List<VideoSource> videos, StepProgress progress) {
         this.progress = progress.tally("folders of frames listed");

@@ -252,7 +252,7 @@ public final class DenseCrf implements Crf {
      */
     static void halfTanh(float[] values, int length) {
         for (int i = 0; i < length; i++) {
-            float y = Math.max(-20f, Math.min(20f, values[i])) * 0.0625f;
+            float y = Math.clamp(values[i], -20f, 20f) * 0.0625f;
             float y2 = y * y;
             float t = y * (945f + y2 * (105f + y2)) / (945f + y2 * (420f + y2 * 15f));
             t = (t + t) / (1f + t * t);

@@ -81,7 +81,7 @@ final class SimplexLocator {
         finerBits = new int[d];
         for (int i = 0; i < d; i++) {
             // The product of a feature and the finer part must fit 31 bits.
-            finerBits[i] = Math.max(0, Math.min(15, 29 - Math.getExponent((double) upper[i])));
+            finerBits[i] = Math.clamp(29 - Math.getExponent((double) upper[i]), 0, 15);
             double exact = scale[i] * (1 << fractionBits);
             multiplier[i] = (int) Math.floor(exact);
             finer[i] = (int) Math.floor((exact - multiplier[i]) * (1 << finerBits[i]));

@@ -1,6 +1,5 @@
 package io.flowcut.activities.segment.sam;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.objects.MasksByFrame;
@@ -93,9 +92,9 @@ final class BoxRefinement implements FurtherFrames.Subject {
 
     /** The mean IoU of each track with what SAM makes of it in a few frames. It is 1 where SAM has nothing else to offer. */
     double[] agreement() {
-
+        List<Integer> frames = List.copyOf(keys);
         int[] sample = IntStream.range(0, SAMPLES)
-                .map(i -> Iterables.get(keys, (2 * i + 1) * keys.size() / (2 * SAMPLES)))
+                .map(i -> frames.get((2 * i + 1) * frames.size() / (2 * SAMPLES)))
                 .distinct()
                 .toArray();
         IntStream.of(sample).forEach(this::segment);

@@ -37,7 +37,7 @@ public final class BoxSegmenter implements AutoCloseable {
     public BoxSegmenter(ModelRuntime runtime, String name, SamQuality quality) {
         this.quality = quality;
         model = SamSegmenter.open(runtime, name);
-        batch = Suppliers.memoize(() -> SamSegmenter.promptBatch(model))::get;
+        batch = Suppliers.memoize(() -> SamSegmenter.promptBatch(model));
     }
 
     /** @param reach the pixels that its mask may have */

@@ -161,8 +161,7 @@ public final class PromptFollower implements AutoCloseable {
     }
 
     private static FrameObject object(SamMask mask) {
-        return new FrameObject(
-                mask.mask(), Math.max(0, Math.min(1, mask.proposal().score())));
+        return new FrameObject(mask.mask(), Math.clamp(mask.proposal().score(), 0, 1));
     }
 
     private Optional<SamMask> mask(Seed seed) {

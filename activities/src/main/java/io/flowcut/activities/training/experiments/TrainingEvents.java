@@ -125,7 +125,7 @@ record TrainingEvents(
                 .formatted(
                         quality,
                         model.failure(request.training().config().rounds()).isPresent() ? ", and fails its check" : "",
-                        Markdown.duration((rounds.get(rounds.size() - 1).endedMillis() - state().begunMillis()) / 1e3),
+                        Markdown.duration((rounds.getLast().endedMillis() - state().begunMillis()) / 1e3),
                         Markdown.count(
                                 rounds.stream().mapToLong(RoundResult::steps).sum(), "step"));
     }
@@ -238,7 +238,7 @@ record TrainingEvents(
         }
         List<MetricPoint> points = new ArrayList<>();
         for (MetricsLogged round : rounds) {
-            long before = points.isEmpty() ? 0 : points.get(points.size() - 1).step();
+            long before = points.isEmpty() ? 0 : points.getLast().step();
             for (MetricPoint point : round.points()) {
                 if (List.of(Curve.LOSS, Curve.AP50, Curve.SCORE).contains(point.key())) {
                     String name = Curve.OF_ALL_ROUNDS + StringUtils.substringAfter(point.key(), "/");
@@ -255,9 +255,7 @@ record TrainingEvents(
         for (RoundResult round : state().finished()) {
             // As it is kept: a training that is done again from the store says the same.
             List<Curve.Point> curve = Curve.of(store, Optional.of(round.curve()), round.last());
-            long time = curve.isEmpty()
-                    ? round.endedMillis()
-                    : curve.get(curve.size() - 1).timeMillis();
+            long time = curve.isEmpty() ? round.endedMillis() : curve.getLast().timeMillis();
             points.add(new MetricPoint("round/steps", round.steps(), time, round.round()));
             points.add(new MetricPoint("round/setbacks", round.setbacks(), time, round.round()));
             curve.stream()

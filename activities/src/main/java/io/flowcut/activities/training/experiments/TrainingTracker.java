@@ -164,7 +164,7 @@ public record TrainingTracker(
         training.registerAs().ifPresent(name -> outbox.append(key, events.registration(name, terms)));
         // The largest files last: what comes after an artifact waits for it.
         appendFiles(outbox, key, folder, List.of("checkpoints"));
-        long end = rounds.get(rounds.size() - 1).endedMillis();
+        long end = rounds.getLast().endedMillis();
         outbox.append(key, new RunEnded(Status.FINISHED, end));
     }
 

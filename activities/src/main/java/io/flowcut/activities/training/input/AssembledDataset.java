@@ -54,7 +54,7 @@ public final class AssembledDataset implements AutoCloseable {
         description = readDescription(file("dataset.json"));
         videoList = file("videos.jsonl");
         videos = readVideos(videoList);
-        evidence = Suppliers.memoize(() -> new EvidenceFile(file(VideoEvidence.FILE), storage.artifacts()))::get;
+        evidence = Suppliers.memoize(() -> new EvidenceFile(file(VideoEvidence.FILE), storage.artifacts()));
     }
 
     /**

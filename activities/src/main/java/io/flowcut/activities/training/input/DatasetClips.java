@@ -177,7 +177,7 @@ public final class DatasetClips implements ClipSource {
         long fitting = cacheBytes / ((long) CLIP_BYTES * clipFrames * height * width);
         int clips = (int) Math.max(2L * config.loop().batch(), Math.min(fitting, (long) AHEAD * threads));
         ahead = new ReadAhead<>("flowcut-clips", this::make, 1, clips, Math.min(threads, clips));
-        decodeOnce = Suppliers.memoize(() -> decodeAll(threads))::get;
+        decodeOnce = Suppliers.memoize(() -> decodeAll(threads));
     }
 
     /**
@@ -312,7 +312,7 @@ public final class DatasetClips implements ClipSource {
     private TrainingClip make(long position) {
         if (recipe.readsMostFrames() && size() <= SMALL_DATASET) {
             // Before the first clip: most frames will be read, and decoding in order is much faster than seeking.
-            var unused = decodeOnce.get();
+            var _ = decodeOnce.get();
         }
         SeededRandom random = new SeededRandom(seed(AUGMENTATION, position));
         Decoded decoded = decoded(index(position), random);

@@ -52,7 +52,7 @@ public final class DatasetSide extends AbstractList<Example> {
         this.source = source;
         this.index = index;
         this.single = single;
-        Supplier<SideIndex> again = Suppliers.memoize(source::process)::get;
+        Supplier<SideIndex> again = Suppliers.memoize(source::process);
         entries = new StoredList<>(source.store(), single ? index.frames() : index.segments(), Entry.class, again);
     }
 

@@ -63,7 +63,7 @@ final class StoredList<T> extends AbstractList<T> {
             return store.read(page);
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.LOST_ARTIFACT);
-            var unused = restore.get();
+            var _ = restore.get();
             return store.read(page);
         }
     }
@@ -89,7 +89,7 @@ final class StoredList<T> extends AbstractList<T> {
                 }
                 unsent.add(new ByteArrayOutputStream());
             }
-            ByteArrayOutputStream page = unsent.get(unsent.size() - 1);
+            ByteArrayOutputStream page = unsent.getLast();
             page.writeBytes(Json.bytes(element));
             page.write('\n');
         }

@@ -69,7 +69,7 @@ record WholeFrameChoice(
     private boolean isReadable(Example example, Set<String> tried) {
         DatasetVideo video = example.video();
         if (tried.add(video.name())) {
-            var unused = unreadable.tryReading(
+            var _ = unreadable.tryReading(
                     video, () -> frames.whole(video, example.frames().get(0)));
         }
         return !unreadable.contains(video.name());

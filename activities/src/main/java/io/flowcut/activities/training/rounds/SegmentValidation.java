@@ -72,7 +72,7 @@ public record SegmentValidation(ValidationVideos videos, Storage storage, int mo
                 }
                 // It reads the video itself, where the clip may have come from the scratch folder.
                 int number = i;
-                var unused = videos.unreadable().tryReading(video, () -> {
+                var _ = videos.unreadable().tryReading(video, () -> {
                     samples.offer(number, count, segment, tracks);
                     return number;
                 });

@@ -114,8 +114,8 @@ public final class Curve {
             return longer;
         }
         ByteArrayOutputStream content = new ByteArrayOutputStream();
-        if (!curve.isEmpty() && curve.get(curve.size() - 1).size() < FULL) {
-            content.writeBytes(store.read(longer.remove(longer.size() - 1)));
+        if (!curve.isEmpty() && curve.getLast().size() < FULL) {
+            content.writeBytes(store.read(longer.removeLast()));
         }
         points.forEach(point -> content.writeBytes(Json.line(point)));
         longer.add(store.put(MEDIA_TYPE, content.toByteArray()));

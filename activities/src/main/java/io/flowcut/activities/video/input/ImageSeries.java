@@ -60,7 +60,7 @@ public final class ImageSeries {
         // The longer ones come first, since each continues those that were taken before it.
         byPattern.values().stream()
                 .filter(names -> !names.equals(best))
-                .sorted(Comparator.comparing(names -> -names.size()))
+                .sorted(Comparator.comparingInt(names -> -names.size()))
                 .forEach(names -> {
                     if (continues(names, ordered)) {
                         ordered.addAll(names);
@@ -82,7 +82,7 @@ public final class ImageSeries {
                 .filter(names -> 2 * names.size() >= longest)
                 .min(Comparator.comparing((List<String> names) ->
                                 SECONDARY.matcher(pattern(names.get(0))).find())
-                        .thenComparing(names -> -names.size()))
+                        .thenComparingInt(names -> -names.size()))
                 .orElseThrow();
     }
 

@@ -1,6 +1,5 @@
 package io.flowcut.activities.video.input;
 
-import com.google.common.collect.Lists;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.HostFault;
 import io.flowcut.activities.base.storage.Location;
@@ -41,7 +40,7 @@ record ListPaths(FileSystem files, Location list) {
         }
         List<MatchResult> separators =
                 SEPARATOR.matcher(cell).results().limit(MOST_WORDS).toList();
-        for (MatchResult separator : Lists.reverse(separators)) {
+        for (MatchResult separator : separators.reversed()) {
             String path = StringUtils.unwrap(cell.substring(0, separator.start()), '"');
             boolean numbersFollow = cell.substring(separator.end()).matches("[-\\d \\t,;]+");
             if (InputKind.of(path) == InputKind.VIDEO || ((numbersFollow || path.contains(".")) && exists(path))) {

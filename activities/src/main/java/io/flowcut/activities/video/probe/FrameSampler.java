@@ -70,7 +70,7 @@ record FrameSampler(LabelledFrames range, IntToDoubleFunction seconds, double fp
         knots.put(0, chosen[0]);
         knots.put(last, chosen[last]);
         PriorityQueue<Span> spans = new PriorityQueue<>(
-                Comparator.comparingDouble(Span::error).reversed().thenComparing(Span::from));
+                Comparator.comparingDouble(Span::error).reversed().thenComparingInt(Span::from));
         spans.add(span(chosen, 0, last));
         while (knots.size() < MOST_KNOTS && spans.element().error() > 0) {
             Span span = spans.remove();

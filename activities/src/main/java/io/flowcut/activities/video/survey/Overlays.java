@@ -128,7 +128,7 @@ public final class Overlays {
         if (window.size() >= SHORTEST) {
             endWindow();
         } else if (!window.isEmpty() && starts.size() > 1) {
-            starts.remove(starts.size() - 1);
+            starts.removeLast();
         }
         List<Overlay> overlays = found.stream()
                 .map(one -> new Overlay(

@@ -53,7 +53,7 @@ class ActivityHeartbeatTest {
             heartbeat.stored();
             heartbeat.done(stats, work);
         }
-        Optional<Payloads> sent = converter.toPayloads(details.get(details.size() - 1));
+        Optional<Payloads> sent = converter.toPayloads(details.getLast());
 
         assertThat(converter.fromPayloads(0, sent, Map.class, Map.class).get("stored"))
                 .isEqualTo(true);
@@ -97,7 +97,7 @@ class ActivityHeartbeatTest {
                 }
                 heartbeat.finished(7);
             }
-            Optional<Payloads> heard = converter.toPayloads(sent.get(sent.size() - 1));
+            Optional<Payloads> heard = converter.toPayloads(sent.getLast());
             last = Optional.of(converter.fromPayloads(0, heard, Object.class, Object.class));
         }
 
@@ -124,7 +124,7 @@ class ActivityHeartbeatTest {
                     heartbeat.finished(7);
                 }
             }
-            Optional<Payloads> heard = converter.toPayloads(sent.get(sent.size() - 1));
+            Optional<Payloads> heard = converter.toPayloads(sent.getLast());
             last = Optional.of(converter.fromPayloads(0, heard, Object.class, Object.class));
         }
 
@@ -145,7 +145,7 @@ class ActivityHeartbeatTest {
                 }
                 heartbeat.counting("files moved", 9).finished(3);
             }
-            Optional<Payloads> heard = converter.toPayloads(sent.get(sent.size() - 1));
+            Optional<Payloads> heard = converter.toPayloads(sent.getLast());
             assertThat(converter.fromPayloads(0, heard, Work.class, Work.class))
                     .isEqualTo(new Work("files moved", 3, 9));
             last = Optional.of(converter.fromPayloads(0, heard, Object.class, Object.class));

@@ -174,7 +174,7 @@ class PredictionTest {
         Mask2Former architecture = new Mask2Former((path, placement) -> {
             String height = contentOf(path.resolve("model.safetensors").toFile());
             loaded.add(new ColourModel(Integer.parseInt(height), 96));
-            return loaded.get(loaded.size() - 1);
+            return loaded.getLast();
         });
         return new TrainedModels(runtime, List.of(architecture), Runtimes.OBJECTNESS, from.files());
     }

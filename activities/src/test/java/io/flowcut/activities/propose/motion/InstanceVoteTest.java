@@ -135,7 +135,7 @@ class InstanceVoteTest {
             agreements.add(instances(embeddings).get(0).agreement());
         }
         assertThat(agreements.get(0)).isEqualTo(1);
-        assertThat(agreements.get(agreements.size() - 1)).isGreaterThan(0.95);
+        assertThat(agreements.getLast()).isGreaterThan(0.95);
         assertThat(agreements).anyMatch(agreement -> agreement < 0.85);
     }
 

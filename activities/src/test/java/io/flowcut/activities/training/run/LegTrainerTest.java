@@ -155,7 +155,7 @@ class LegTrainerTest {
                 curve(trainer(ENDLESS).run(leg(first, 20, 20), heartbeat -> {}).state());
 
         assertThat(curve).extracting(point -> point.values().get(Curve.SECONDS)).isSorted();
-        Map<String, Double> last = curve.get(curve.size() - 1).values();
+        Map<String, Double> last = curve.getLast().values();
         assertThat(last.get(Curve.DATA_WAIT)).isStrictlyBetween(0.0, 1.0);
         assertThat(last.get(Curve.DATA_WAIT) * last.get(Curve.SECONDS)).isGreaterThanOrEqualTo(2 * 0.05);
     }

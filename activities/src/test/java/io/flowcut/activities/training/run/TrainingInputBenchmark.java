@@ -111,8 +111,7 @@ class TrainingInputBenchmark {
                             point.step(),
                             point.values().get(Curve.SECONDS),
                             point.values().get(Curve.DATA_WAIT)));
-            assertThat(curve.get(curve.size() - 1).values().get(Curve.DATA_WAIT))
-                    .isLessThan(0.1);
+            assertThat(curve.getLast().values().get(Curve.DATA_WAIT)).isLessThan(0.1);
         }
     }
 

@@ -84,8 +84,7 @@ class IdleFinderTest {
         for (int i = 0; i < levels.length; i++) {
             int x = i % WIDTH;
             int y = i / WIDTH;
-            double covered =
-                    y < 20 || y >= 20 + side ? 0 : Math.max(0, Math.min(1, Math.min(x - left + 1, left + side - x)));
+            double covered = y < 20 || y >= 20 + side ? 0 : Math.clamp(Math.min(x - left + 1, left + side - x), 0, 1);
             levels[i] = (byte)
                     Math.round(100 + 40 * Math.sin((x + pan) / 4) + covered * contrast + noise * random.nextGaussian());
         }

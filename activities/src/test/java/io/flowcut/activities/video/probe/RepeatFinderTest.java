@@ -171,11 +171,11 @@ class RepeatFinderTest {
             double left = p % WIDTH - 60 - x;
             int down = p / WIDTH - 70;
             // The pixels at the sides are partly covered.
-            double covered = down < 0 || down >= 24 ? 0 : Math.max(0, Math.min(1, Math.min(left + 1, 24 - left)));
+            double covered = down < 0 || down >= 24 ? 0 : Math.clamp(Math.min(left + 1, 24 - left), 0, 1);
             int grain = noise == 0 ? 0 : (int) Math.round(noise * random.nextGaussian());
             for (int c = 3 * p; c < 3 * p + 3; c++) {
                 double level = covered * (object.pixels()[c] & 0xff) + (1 - covered) * (pixels[c] & 0xff) / 2;
-                pixels[c] = (byte) Math.max(0, Math.min(255, (int) level + grain));
+                pixels[c] = (byte) Math.clamp((int) level + grain, 0, 255);
             }
         }
         return new RgbImage(WIDTH, HEIGHT, pixels);

@@ -39,8 +39,7 @@ final class LocalProgress {
                 + " s" + latest.map(now -> ": " + now.inWords()).orElse(""));
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
         try {
-            var unused =
-                    clock.scheduleWithFixedDelay(tell, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = clock.scheduleWithFixedDelay(tell, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
             return work.get();
         } finally {
             clock.shutdownNow();

@@ -127,7 +127,7 @@ public final class OutputOwnership implements AutoCloseable {
                     .findFirst();
             if (taken.isEmpty()) {
                 long period = Claim.PROCESS_LEASE.toSeconds() / 3;
-                Future<?> unused = renewal.scheduleWithFixedDelay(this::renew, period, period, TimeUnit.SECONDS);
+                Future<?> _ = renewal.scheduleWithFixedDelay(this::renew, period, period, TimeUnit.SECONDS);
                 rivals.forEach((claim, verdict) -> {
                     if (verdict instanceof Ended dead) {
                         others.ended(claim, dead.end());

@@ -50,7 +50,7 @@ final class ResidualMotion {
         for (int i = 0; i < moving.length; i++) {
             double step =
                     Math.log(Math.max(moving[i] / noise, 1e-3) / MOVING_FROM) / Math.log(MOVING_FULLY / MOVING_FROM);
-            moving[i] = (float) Math.min(1, Math.max(0, step));
+            moving[i] = (float) Math.clamp(step, 0, 1);
         }
         return moving;
     }

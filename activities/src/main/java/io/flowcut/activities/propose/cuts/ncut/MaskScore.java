@@ -84,6 +84,6 @@ record MaskScore(FrameFeatures frame, TokenFeatures features) {
     }
 
     private static double clip(double value) {
-        return Math.min(1, Math.max(0, value));
+        return Math.clamp(value, 0, 1);
     }
 }
