@@ -152,7 +152,7 @@ def make_demo(folder: pathlib.Path, environment: dict[str, str]) -> None:
     first = dict(environment)
     # The launcher has such an archive only where it has built the program itself, which it has not in a whole run of CI.
     subprocess.run(["./flowcut", "--version"], cwd=folder, check=True, stdout=subprocess.DEVNULL)
-    if not any((ROOT / "worker/target").glob("classes-*.jsa")):
+    if not any((ROOT / "worker/target").glob("classes-*.aot")):
         first["FLOWCUT_JAVA_OPTS"] += f" -XX:ArchiveClassesAtExit={folder}/classes.jsa"
         environment["FLOWCUT_JAVA_OPTS"] += f" -XX:SharedArchiveFile={folder}/classes.jsa"
     subprocess.run(["./flowcut", "demo", "--frames", "6", "--size", "160x120", "--quiet", "--out", "made"], cwd=folder, env=first, check=True)

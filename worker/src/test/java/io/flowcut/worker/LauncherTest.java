@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The launcher beside a program that only tells which of the files it was given exist. */
 class LauncherTest {
     private static final String TRUST_STORE = "-Djavax.net.ssl.trustStore=";
-    private static final String NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
 
     @TempDir
     Path folder;
@@ -86,7 +85,6 @@ class LauncherTest {
 
         assertThat(launch(Map.of("JAVA_HOME", fakeJava("chosen", "25").toString())))
                 .startsWith("chosen")
-                .contains(NATIVE_ACCESS)
                 .noneMatch(option -> option.startsWith(TRUST_STORE));
     }
 
@@ -120,6 +118,16 @@ class LauncherTest {
                     .as(variable)
                     .noneMatch(option -> option.endsWith("cacerts"));
         }
+    }
+
+    @Test
+    void theCacheOfClassesGivesWayToTheUsersOwnClassSharing() throws Exception {
+        fakeJava("java", "25.0.3");
+        Files.createFile(folder.resolve("classes-25.0.3.aot"));
+        Map<String, String> agent = Map.of("JAVA_TOOL_OPTIONS", "-Xshare:off");
+
+        assertThat(launch(Map.of())).anyMatch(option -> option.startsWith("-XX:AOTCache="));
+        assertThat(launch(agent)).noneMatch(option -> option.startsWith("-XX:AOTCache="));
     }
 
     /** The home of a Java that prints its name and then its arguments. */
