@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,10 +60,15 @@ record DatasetCard(
             description.put("pseudoLabels", evidence.counts());
             description.put("heldBackWindows", evidence.windows());
         }
+        terms().ifPresent(text -> description.put("terms", text));
         description.put("classes", request.classes());
         description.put("config", Map.of("assembly", request.config()));
         description.put("schema", schema());
         return description;
+    }
+
+    private Optional<String> terms() {
+        return labelledBy.stream().flatMap(method -> method.terms().stream()).findFirst();
     }
 
     /** The columns of a training sample, as MLflow's column specification writes them. */
@@ -139,6 +145,7 @@ record DatasetCard(
         }
         text.append("\n## What made the labels\n\n");
         labelledBy.forEach(method -> text.append("- " + code(method.toString()) + "\n"));
+        terms().ifPresent(terms -> text.append("\n**" + terms + "**\n"));
         text.append("\n## How it was selected\n\n");
         text.append(
                 evidence.isEmpty()

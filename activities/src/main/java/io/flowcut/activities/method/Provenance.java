@@ -2,8 +2,10 @@ package io.flowcut.activities.method;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -14,6 +16,8 @@ public final class Provenance {
     private static final String AND = " and ";
     private static final String MASKS_BY = ", outlines by ";
     private static final String ANNOTATED = "annotated dataset";
+    private static final String DAVIS_TERMS =
+            "Made with networks that were trained on DAVIS, whose terms of use are non-commercial (CC BY-NC 4.0).";
 
     /** That of labels which were read from another tool's dataset. */
     public static final Provenance ANNOTATED_DATASET = of(ANNOTATED);
@@ -85,6 +89,11 @@ public final class Provenance {
                         .orElse(all.getLast()))
                 .toList();
         return all.stream().filter(named::contains).toList();
+    }
+
+    /** What restricts the use of the labels, and of all that is made from them. Only the networks from DAVIS do. */
+    public Optional<String> terms() {
+        return finders.contains(FeaturesConfig.DAVIS) ? Optional.of(DAVIS_TERMS) : Optional.empty();
     }
 
     public boolean isGroundTruth() {

@@ -259,6 +259,7 @@ final class ExportCommand extends BaseCommand {
                 .filter(name -> format == ExportFormat.table)
                 .ifPresent(name -> note(name + ": an earlier release did not record which masks a person gave, so no"
                         + " row is checked; label the video again"));
+        run.flatMap(one -> one.labelledBy().terms()).ifPresent(this::note);
         if (!complete
                 && format.isTrainingFolder(target)
                 && run.filter(one -> one.videos().stream()

@@ -23,6 +23,7 @@ public record Terminal(PrintWriter out, PrintWriter err, boolean interactive) {
     static volatile boolean timedLog;
 
     /** Prints a result, with numbers in the same format in every locale. */
+    @SuppressWarnings("AnnotateFormatMethod") // Tables compute the widths in their formats.
     void printf(String format, Object... values) {
         out.printf(Locale.ROOT, format, values);
     }

@@ -155,6 +155,7 @@ final class SummaryWriter {
                 video(video, details.ignored(video), details.complete(video), origin(video, changes, startedAt));
         Provenance methods = changes.labelledByOr(facts.labelledBy());
         List<Warning> warnings = warnings(result, changes, details);
+        methods.terms().ifPresent(text -> warnings.add(Warning.ofOutput(Warning.TERMS, text)));
         // The names of files may tell of a video that was removed for privacy.
         List<LeftOutFiles> searched = changes.hasRemovalOnRequest() ? List.of() : facts.leftOut();
         List<LeftOutFiles> leftOut =

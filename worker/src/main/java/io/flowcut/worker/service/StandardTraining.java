@@ -156,6 +156,12 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
         TrainedModels trained =
                 new TrainedModels(runtime, Architectures.TRAINABLE, shipped.objectness(), storage.files());
         return new Networks(
-                runtime, shipped.objectness(), shipped.fusion(), shipped.instances(), trained, shipped.python());
+                runtime,
+                shipped.objectness(),
+                shipped.fusion(),
+                shipped.instances(),
+                shipped.davis(),
+                trained,
+                shipped.python());
     }
 }

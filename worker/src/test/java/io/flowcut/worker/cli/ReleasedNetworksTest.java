@@ -8,7 +8,6 @@ import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.models.layers.OnnxSignature;
-import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.testing.FileTree;
 import io.flowcut.worker.endtoend.CameraClips;
@@ -23,7 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the last release made with its own networks, which no longer ship. */
+/** What the last release made with the networks from DAVIS, which are no longer the default. */
 @Tag("slow")
 @Tag("extended")
 class ReleasedNetworksTest extends CommandTest {
@@ -121,15 +120,9 @@ class ReleasedNetworksTest extends CommandTest {
     }
 
     @Test
-    void aTinyModelPredictsAsBeforeOnceItsFolderHasItsObjectnessNetwork() throws Exception {
+    void aTinyModelPredictsAsBefore() throws Exception {
         unpackRelease("d3953f2");
         runRelease(predict("model", "before"));
-        assertThat(run(predict("model", "after"))).isOne();
-        assertThat(err.toString()).contains("into its folder as objectness.onnx");
-        ShippedModel.OBJECTNESS.copyGraph(folder.resolve("model/objectness.onnx"));
-        assertThat(run(predict("model", "after"))).as("with another network").isOne();
-
-        ProgramProcess.copyReleasedObjectness(folder.resolve("model"));
         succeed(predict("model", "after"));
 
         assertThat(predictions("after")).isNotEmpty().isEqualTo(predictions("before"));

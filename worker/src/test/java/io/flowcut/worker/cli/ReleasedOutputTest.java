@@ -120,7 +120,6 @@ class ReleasedOutputTest extends CommandTest {
     @Test
     void theModelPredictsAndTheDatasetIsTrainedOn() throws IOException {
         unpackRelease("d3953f2");
-        ProgramProcess.copyReleasedObjectness(folder.resolve("model"));
         succeed("predict", path("clip.mp4"), "--model", path("model"), "--out", path("predicted"));
         assertThat(files("predicted/masks")).hasSize(16);
         succeed(briefTraining());

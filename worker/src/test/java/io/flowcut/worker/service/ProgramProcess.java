@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,17 +56,6 @@ public final class ProgramProcess implements AutoCloseable {
             Assumptions.abort("skipped: " + missing);
         }
         return launcher;
-    }
-
-    /** Gives a model of the preset tiny the objectness network of release 0.8, as the manual tells users to. */
-    public static void copyReleasedObjectness(Path model) throws IOException {
-        Path jar = Path.of(release()).resolveSibling("lib/flowcut-activities-0.8.0.jar");
-        try (FileSystem archive = FileSystems.newFileSystem(jar)) {
-            Files.copy(
-                    archive.getPath("model/objectness/model.onnx"),
-                    model.resolve("objectness.onnx"),
-                    StandardCopyOption.REPLACE_EXISTING);
-        }
     }
 
     /** Starts the last release. */

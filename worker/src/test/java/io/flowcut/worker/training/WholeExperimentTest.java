@@ -24,7 +24,6 @@ import io.flowcut.worker.request.RequestPipeline;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.worker.service.FlowCutWorker;
 import io.flowcut.worker.service.Pipeline.Steps;
-import io.flowcut.worker.service.ProgramProcess;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.worker.training.TrainingProgram.Run;
 import io.flowcut.workflows.TaskQueues;
@@ -67,7 +66,6 @@ class WholeExperimentTest {
     @BeforeAll
     static void start() throws Exception {
         released = TestData.unpackRelease("d3953f2", releaseFolder);
-        ProgramProcess.copyReleasedObjectness(released.resolve("model"));
         mlflow = RealMlflow.shared();
     }
 

@@ -39,6 +39,9 @@ public record Warning(String kind, List<String> videos, String message) {
     /** Files, images or streams below the inputs are in no video. */
     public static final String LEFT_OUT = "leftOut";
 
+    /** The networks that made some labels restrict their use. */
+    public static final String TERMS = "terms";
+
     /** Whatever has no kind of its own, such as what was noticed while a video was read. */
     public static final String OTHER = "other";
 

@@ -1,6 +1,7 @@
 package io.flowcut.activities.formats.export;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -12,6 +13,7 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.image.FrameSize;
+import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
@@ -60,6 +62,12 @@ public final class YouTubeVisWriter implements AutoCloseable {
             String version,
             @Nullable String labelledBy,
             @Nullable String namedBy) {
+        @JsonProperty
+        @Nullable
+        String terms() {
+            return labelledBy == null ? null : Provenance.of(labelledBy).terms().orElse(null);
+        }
+
         static Info of(LabelledDataset exported) {
             return new Info(
                     "exported by FlowCut", VERSION, null, exported.namedBy().orElse(null));

@@ -69,6 +69,7 @@ public final class Mask2FormerLearner implements Learner {
         TrainingLoopConfig loop = config.loop();
         Mask2Former.describe(layout, loop.clipFrames(), step, loop.seed())
                 .startedFrom(initial.map(InitialWeights::description).orElse(""))
+                .withTerms(ModelDescription.termsOf(Optional.empty(), clips))
                 .write(folder);
         if (layout.look()) {
             // With its own copy, the model outlasts this release's networks.

@@ -52,7 +52,11 @@ public record ObjectnessNetwork(Network<Graph> network, String checkpoint) {
     }
 
     public ObjectnessNetwork(ModelRuntime runtime) {
-        this(runtime.network(ShippedModel.OBJECTNESS), SHIPPED);
+        this(runtime, ShippedModel.OBJECTNESS);
+    }
+
+    public ObjectnessNetwork(ModelRuntime runtime, ShippedModel model) {
+        this(runtime.network(model), model.card().origin().weightsSha256().orElseThrow());
     }
 
     /** The prediction for a frame, on a grid of so many places. */

@@ -69,7 +69,11 @@ public final class SceneGraph {
         inside = flat(logits).greater(graph.constant(0));
         group(classes.size(), count);
         graph.metadata(SoloGraph.CLASSES, Json.COMPACT.valueToTree(classes).toString());
-        graph.metadata(ModelDescription.TERMS, ModelDescription.UNRESTRICTED);
+    }
+
+    SceneGraph withTerms(String terms) {
+        graph.metadata(ModelDescription.TERMS, terms);
+        return this;
     }
 
     /** Adds the logits of the foreground as a last output, (N, 1, rows, columns). */

@@ -188,6 +188,7 @@ final class SceneLearner implements Learner {
         NetworkConfig network =
                 config.network().sized(frames.get(0).height(), frames.get(0).width());
         int seed = config.loop().seed();
+        String terms = ModelDescription.termsOf(earlier, clips);
         new ModelDescription(
                         ModelDescription.SCENE_FORMAT,
                         network,
@@ -197,8 +198,9 @@ final class SceneLearner implements Learner {
                         step,
                         seed,
                         clips.classes())
+                .withTerms(terms)
                 .write(folder);
-        graph(networks.student, view).write(folder.resolve(ModelDescription.GRAPH));
+        graph(networks.student, view).withTerms(terms).write(folder.resolve(ModelDescription.GRAPH));
     }
 
     @Override

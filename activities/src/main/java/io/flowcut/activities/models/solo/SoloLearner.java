@@ -48,6 +48,7 @@ public final class SoloLearner implements Learner {
     private final SoloRecipe recipe;
     private final NetworkConfig inference;
     private final List<String> classes;
+    private final String terms;
     private final FrozenBackbone backbone;
     private final Optional<EarlierModel> earlier;
     private final ModelRuntime runtime;
@@ -75,6 +76,7 @@ public final class SoloLearner implements Learner {
         this.runtime = runtime;
         inference = onBackboneOf(network, clips.inference(network));
         classes = clips.classes();
+        terms = ModelDescription.termsOf(earlier, clips);
         samples = new EchoedSamples(clips, this::tokens, backbone.digest(), scratch, recipe.order());
         head = new SoloHead(network, backbone.width(), classes.size());
     }
@@ -172,7 +174,6 @@ public final class SoloLearner implements Learner {
 
     @Override
     public void export(Path folder, long step) {
-        String terms = earlier.map(model -> model.description().terms()).orElse(ModelDescription.UNRESTRICTED);
         String input = "RGB bytes of any size";
         boolean enlarged = inference.width() != network.width() || inference.height() != network.height();
         new ModelDescription(

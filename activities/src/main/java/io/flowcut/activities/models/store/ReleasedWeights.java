@@ -7,9 +7,6 @@ public final class ReleasedWeights {
     /** The digest by which a model's description refers to the objectness network's patch descriptors. */
     public static final String CHECKPOINT = "775a4ea52a2e72c53a7a3c03846fe312b812a32fbd7fd76762bc63c34463bdf7";
 
-    /** The SHA-256 of the objectness network's ONNX file. */
-    public static final String GRAPH = "42719d71131d2b392fb8bc26ade74881cf970ea7beb0ac9b42ec71dbfec6769a";
-
     /** The number of patches along the longer side of a frame that the objectness network was trained with. */
     public static final int LONGEST = 37;
 

@@ -5,6 +5,7 @@ import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -28,6 +29,11 @@ public interface ClipSource extends AutoCloseable {
     /** Whether its objects are pseudo-labels that evidence has confirmed. */
     default boolean hasEvidence() {
         return false;
+    }
+
+    /** What restricts the use of its labels. */
+    default Optional<String> terms() {
+        return Optional.empty();
     }
 
     /** The network at the size at which it sees a whole frame as it saw the clips, which may be parts of enlarged frames. */

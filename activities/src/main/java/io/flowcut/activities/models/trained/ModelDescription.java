@@ -105,6 +105,30 @@ public record ModelDescription(
         this(format, network, clipFrames, input, look, step, seed, classes, "", UNRESTRICTED, 0, null);
     }
 
+    /** The terms of a new model. It inherits a restriction from the model that it starts from, or else from its labels. */
+    public static String termsOf(Optional<EarlierModel> earlier, ClipSource clips) {
+        return earlier.map(model -> model.description().terms())
+                .filter(terms -> !terms.equals(UNRESTRICTED))
+                .or(clips::terms)
+                .orElse(UNRESTRICTED);
+    }
+
+    public ModelDescription withTerms(String text) {
+        return new ModelDescription(
+                format,
+                network,
+                clipFrames,
+                input,
+                look,
+                step,
+                seed,
+                classes,
+                initialWeights,
+                text,
+                recipe,
+                chosenSize);
+    }
+
     /** The network that gives it its patch descriptors is named as well. */
     public ModelDescription startedFrom(String weights) {
         String all = look.isEmpty() ? weights : (weights + " " + ShippedModel.OBJECTNESS.provenance()).strip();

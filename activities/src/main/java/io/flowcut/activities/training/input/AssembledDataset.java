@@ -130,6 +130,11 @@ public final class AssembledDataset implements AutoCloseable {
         return e instanceof JsonProcessingException json ? json.getOriginalMessage() : String.valueOf(e.getMessage());
     }
 
+    /** What restricts the use of its labels. */
+    public Optional<String> terms() {
+        return Optional.ofNullable(description.path("terms").textValue());
+    }
+
     /** SHA-256 of the dataset, as {@code dataset.json} names it. */
     public String digest() {
         return description.path("digest").asText();

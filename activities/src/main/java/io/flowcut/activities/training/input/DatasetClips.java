@@ -261,6 +261,11 @@ public final class DatasetClips implements ClipSource {
     }
 
     @Override
+    public Optional<String> terms() {
+        return dataset.terms();
+    }
+
+    @Override
     public boolean hasEvidence() {
         return dataset.hasEvidence();
     }

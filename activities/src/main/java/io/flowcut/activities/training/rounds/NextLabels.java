@@ -39,6 +39,7 @@ public record NextLabels(Storage storage) {
             List<String> labels,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int heldBackWindows,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean evidence,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String terms,
             VideoEvidence.Counts pseudoLabels) {}
 
     /**
@@ -89,6 +90,7 @@ public record NextLabels(Storage storage) {
                             dataset.labels(),
                             dataset.heldBackWindows(),
                             dataset.hasEvidence(),
+                            dataset.terms().orElse(""),
                             counts)));
             return hex;
         } catch (IOException e) {
