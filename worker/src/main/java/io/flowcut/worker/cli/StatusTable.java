@@ -188,6 +188,7 @@ final class StatusTable {
                 : time.toSeconds() + " s";
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The format has the widths of the columns.
     private static void row(StringBuilder text, String format, Object... values) {
         text.append(String.format(Locale.ROOT, format, values).stripTrailing()).append('\n');
     }

@@ -145,7 +145,7 @@ public final class VideoSection {
                         known.containsKey(next)
                                 ? CompletableFuture.completedFuture(known.get(next))
                                 : CompletableFuture.completedFuture(frames.read(next))
-                                        .thenApplyAsync(this::dataUri));
+                                        .thenApplyAsync(this::dataUri, Thread::startVirtualThread));
             }
             writeFrame(out, frame, frames.name(frame), ahead.removeFirst().join());
         }

@@ -78,7 +78,7 @@ public final class RemoteService implements TemporalService {
             return "the call timed out";
         }
         Throwable cause = ExceptionUtils.getRootCause(e);
-        return cause == e ? String.valueOf(e.getStatus().getDescription()) : String.valueOf(cause.getMessage());
+        return cause.equals(e) ? String.valueOf(e.getStatus().getDescription()) : String.valueOf(cause.getMessage());
     }
 
     /**

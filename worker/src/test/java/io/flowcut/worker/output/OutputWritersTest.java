@@ -157,7 +157,7 @@ class OutputWritersTest {
                 }
                 Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200));
             }
-        });
+        }, Thread.ofPlatform()::start);
         editing.await();
 
         jobs.append(give("b", 2));

@@ -74,7 +74,7 @@ public final class SharedModels implements AutoCloseable {
             shared.expired = new CompletableFuture<>();
             shared.expired
                     .completeOnTimeout(true, patience.toMillis(), TimeUnit.MILLISECONDS)
-                    .thenRunAsync(() -> expire(key));
+                    .thenRunAsync(() -> expire(key), Thread::startVirtualThread);
         }
     }
 

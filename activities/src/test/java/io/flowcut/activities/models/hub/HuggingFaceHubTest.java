@@ -211,7 +211,7 @@ class HuggingFaceHubTest {
     @Test
     void twoAtOnceDownloadOnce() {
         List<CompletableFuture<Snapshot>> both = IntStream.range(0, 2)
-                .mapToObj(i -> CompletableFuture.supplyAsync(() -> fetch("main")))
+                .mapToObj(i -> CompletableFuture.supplyAsync(() -> fetch("main"), Thread.ofPlatform()::start))
                 .toList();
         assertThat(both).allSatisfy(one -> assertThat(one.join().file(WEIGHTS)).hasBinaryContent(weights));
         assertThat(server.asked("?signature")).isEqualTo(1);
@@ -333,7 +333,7 @@ class HuggingFaceHubTest {
     @CsvSource({"http, GET http://hub.invalid/", "https, CONNECT hub.invalid:443"})
     void aProxyGetsItsPasswordWithTheFirstRequest(String scheme, String request) throws IOException {
         try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            CompletableFuture<List<String>> received = CompletableFuture.supplyAsync(() -> refuseOneRequest(proxy));
+            CompletableFuture<List<String>> received = CompletableFuture.supplyAsync(() -> refuseOneRequest(proxy), Thread.ofPlatform()::start);
             environment.put("HF_ENDPOINT", scheme + "://hub.invalid");
             environment.put(scheme + "_proxy", "http://me:p%40ss@127.0.0.1:" + proxy.getLocalPort());
 
