@@ -29,9 +29,9 @@ class CrowdRunTest {
     private static final int HEIGHT = 224;
     private static final int FRAMES = 11;
     private static final int SHRUNK = 3;
-    private static final Walker HIKER = new Walker("hike/00030", new Box(450, 136, 145, 286));
+    private static final Walker HIKER = new Walker("hike/00030", new Box(450, 136, 145, 286), 36);
     /** The instance network may take a large rucksack for a further person. */
-    private static final Walker WITHOUT_LUGGAGE = new Walker("lucia/00010", new Box(243, 100, 157, 340));
+    private static final Walker WITHOUT_LUGGAGE = new Walker("lucia/00010", new Box(243, 100, 157, 340), 42);
 
     @TempDir
     Path folder;
@@ -40,8 +40,12 @@ class CrowdRunTest {
         return Pictures.read(Golden.shared().resolve("data/davis/" + kind + "/480p/" + file));
     }
 
-    /** A person of DAVIS, in the frame that has this name. */
-    private record Walker(String frame, Box box) {}
+    /**
+     * A person of DAVIS, in the frame that has this name.
+     *
+     * @param spacing the pixels between copies. In a denser crowd, the IoUs lie so close to 0.5 that a CPU's rounding decides
+     */
+    private record Walker(String frame, Box box, int spacing) {}
 
     /** Films copies of a walker who overlap and keep in step, with a camera that pans. Returns their masks in the last frame. */
     private List<Rle> film(Walker walker, int people) throws IOException {
@@ -55,8 +59,8 @@ class CrowdRunTest {
             byte[] rgb = ground.cut(new Box(2 * frame, 200, WIDTH, HEIGHT)).pixels();
             owners = new int[owners.length];
             for (int person = 0; person < people; person++) {
-                int left = 50 + 3 * frame + 36 * (person % 6) + 18 * (person / 6);
-                int top = 30 + 64 * (person / 6);
+                int left = 50 + 3 * frame + walker.spacing() * (person % 6) + walker.spacing() / 2 * (person / 6);
+                int top = 30 + 80 * (person / 6);
                 for (int y = 0; y < box.height(); y += SHRUNK) {
                     for (int x = 0; x < box.width(); x += SHRUNK) {
                         int from = 3 * ((box.top() + y) * photo.width() + box.left() + x);
