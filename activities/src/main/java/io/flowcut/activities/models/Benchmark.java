@@ -343,7 +343,8 @@ public final class Benchmark {
         Duration timed = device.isGpu() ? TIMED_ON_GPU : TIMED;
         CompletableFuture<Double> busy = CompletableFuture.supplyAsync(
                 () -> device.isGpu() ? utilisation.applyAsDouble(device.gpu()) : Double.NaN,
-                CompletableFuture.delayedExecutor(timed.toMillis() / 2, TimeUnit.MILLISECONDS, Thread::startVirtualThread));
+                CompletableFuture.delayedExecutor(
+                        timed.toMillis() / 2, TimeUnit.MILLISECONDS, Thread::startVirtualThread));
         long start = System.nanoTime();
         long frames = 0;
         do {

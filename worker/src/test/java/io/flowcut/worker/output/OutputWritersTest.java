@@ -143,21 +143,23 @@ class OutputWritersTest {
         jobs.append(give("a", 1));
         AtomicBoolean published = new AtomicBoolean();
         CountDownLatch editing = new CountDownLatch(1);
-        CompletableFuture<String> reviewer = CompletableFuture.supplyAsync(() -> {
-            for (int edit = 0; ; edit++) {
-                String name = "class-" + edit % 2;
-                FolderInUse.waitingFor(Duration.ofMinutes(1), () -> {
-                    jobs.name(1, name);
-                    jobs.commitEdits();
-                    return name;
-                });
-                editing.countDown();
-                if (published.get()) {
-                    return name;
-                }
-                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200));
-            }
-        }, Thread.ofPlatform()::start);
+        CompletableFuture<String> reviewer = CompletableFuture.supplyAsync(
+                () -> {
+                    for (int edit = 0; ; edit++) {
+                        String name = "class-" + edit % 2;
+                        FolderInUse.waitingFor(Duration.ofMinutes(1), () -> {
+                            jobs.name(1, name);
+                            jobs.commitEdits();
+                            return name;
+                        });
+                        editing.countDown();
+                        if (published.get()) {
+                            return name;
+                        }
+                        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200));
+                    }
+                },
+                Thread.ofPlatform()::start);
         editing.await();
 
         jobs.append(give("b", 2));

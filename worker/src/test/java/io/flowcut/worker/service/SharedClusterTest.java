@@ -134,7 +134,8 @@ class SharedClusterTest {
     void twoCommandsWithTwoStoresFinishSideBySideAndLeaveNoWorkflowOpen() throws Exception {
         Path one = videos("a", 2);
         Path other = videos("b", 3);
-        CompletableFuture<Cluster.Run> beside = CompletableFuture.supplyAsync(() -> label(second, other), Thread.ofPlatform()::start);
+        CompletableFuture<Cluster.Run> beside =
+                CompletableFuture.supplyAsync(() -> label(second, other), Thread.ofPlatform()::start);
         label(first, one);
         beside.join();
 

@@ -50,7 +50,8 @@ class SignOfLifeTest {
                 1)) {
             assertThat(signs(() -> ahead.get(0))).isPositive();
         }
-        assertThat(signs(() -> CompletableFuture.runAsync(SignOfLife::give, Thread.ofPlatform()::start).join()))
+        assertThat(signs(() -> CompletableFuture.runAsync(SignOfLife::give, Thread.ofPlatform()::start)
+                        .join()))
                 .isZero();
     }
 }

@@ -333,7 +333,8 @@ class HuggingFaceHubTest {
     @CsvSource({"http, GET http://hub.invalid/", "https, CONNECT hub.invalid:443"})
     void aProxyGetsItsPasswordWithTheFirstRequest(String scheme, String request) throws IOException {
         try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            CompletableFuture<List<String>> received = CompletableFuture.supplyAsync(() -> refuseOneRequest(proxy), Thread.ofPlatform()::start);
+            CompletableFuture<List<String>> received =
+                    CompletableFuture.supplyAsync(() -> refuseOneRequest(proxy), Thread.ofPlatform()::start);
             environment.put("HF_ENDPOINT", scheme + "://hub.invalid");
             environment.put(scheme + "_proxy", "http://me:p%40ss@127.0.0.1:" + proxy.getLocalPort());
 

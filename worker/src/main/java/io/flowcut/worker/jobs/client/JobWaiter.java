@@ -197,7 +197,9 @@ public final class JobWaiter {
     private void send(JobStatus status, long askedMillis) {
         if (sending.isDone() && System.nanoTime() - nextSending >= 0) {
             nextSending = System.nanoTime() + MLFLOW_NANOSECONDS;
-            sending = CompletableFuture.runAsync(() -> job = job.with(updater.show(job, kind, status, askedMillis)), Thread::startVirtualThread)
+            sending = CompletableFuture.runAsync(
+                            () -> job = job.with(updater.show(job, kind, status, askedMillis)),
+                            Thread::startVirtualThread)
                     .exceptionally(failure -> {
                         LOG.debug("not shown in MLflow: {}", failure.toString());
                         return null;
