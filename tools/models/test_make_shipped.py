@@ -154,7 +154,7 @@ class Stages(WithFolder):
             (self.folder / "stage/fusion" / name).write_text("new")
         environment = self.recipe().using([self.folder / "stage"])
         self.assertIn(f"-Xbootclasspath/a:{self.folder / 'networks'}", environment["JDK_JAVA_OPTIONS"])
-        shipped = [str(file.relative_to(SHIPPED)) for file in SHIPPED.rglob("model.*")]
+        shipped = [str(file.relative_to(SHIPPED)) for file in SHIPPED.glob("*/model.*")]
         found = {name: (self.folder / "networks/model" / name).read_text() for name in shipped}
         self.assertEqual(dict.fromkeys(shipped, "") | {"fusion/model.onnx": "new"}, found)
 
