@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.foreground;
 
+import com.google.common.primitives.Floats;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.models.store.ShippedModel;
@@ -21,6 +22,10 @@ public record Fusion(FusionNetwork network) {
     private static final float MARGIN = 0.35f;
     /** The log-odds that a pixel gains where the rules are sure of it. The network underrates kinds that objectness does not know. */
     private static final float AGREEMENT = 1;
+    /** The probability that the network's surest pixel in a frame is raised to, and the most log-odds that this may add. */
+    private static final float SURE = 0.98f;
+
+    private static final double MOST_RAISED = 3.5;
     /** Share of a region that has to move, or be found by the rules. */
     private static final float BACKED = 0.25f;
 
@@ -41,8 +46,11 @@ public record Fusion(FusionNetwork network) {
         float[] objects = network.process(cues.of(frame), shot.width(), shot.height());
         float[] found = shot.objects()[frame];
         float[] speed = cues.speed(frame);
-        // The networks from DAVIS need neither correction.
+        // The networks from DAVIS need no corrections.
         boolean corrected = network.model().equals(ShippedModel.FUSION);
+        if (corrected) {
+            raiseWhereUnsure(objects, found);
+        }
         for (int i = 0; i < objects.length; i++) {
             float still = Math.min(1, (MOVING - speed[i]) / (MOVING - STILL));
             objects[i] = corrected
@@ -62,11 +70,26 @@ public record Fusion(FusionNetwork network) {
         return objects;
     }
 
+    /** In a frame with only unknown kinds, the network still ranks the pixels well, but is sure of none. What the rules found then gains. */
+    private static void raiseWhereUnsure(float[] byNetwork, float[] byRules) {
+        float peak = Math.max(1e-6f, Floats.max(byNetwork));
+        float factor = Math.clamp(SURE / (1 - SURE) * (1 - peak) / peak, 1, (float) Math.exp(MOST_RAISED));
+        for (int i = 0; i < byNetwork.length; i++) {
+            if (byRules[i] > 0.5f) {
+                byNetwork[i] = withOddsTimes(byNetwork[i], factor);
+            }
+        }
+    }
+
+    private static float withOddsTimes(float probability, float factor) {
+        float raised = probability * factor;
+        return raised / (raised + 1 - probability);
+    }
+
     private static float combined(float byNetwork, float byRules) {
         if (byRules <= 0.5f) {
             return byNetwork;
         }
-        float raised = byNetwork * (float) Math.exp(AGREEMENT * Math.min(1, 2 * byRules - 1));
-        return raised / (raised + 1 - byNetwork);
+        return withOddsTimes(byNetwork, (float) Math.exp(AGREEMENT * Math.min(1, 2 * byRules - 1)));
     }
 }
