@@ -3,6 +3,7 @@ package io.flowcut.activities.evaluation;
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.image.FrameSize;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 
 /**
@@ -132,7 +134,8 @@ public final class TrackEvaluation {
         }
         TrackEvaluation evaluation = new TrackEvaluation();
         FrameSize size = foundMasks.size();
-        for (String frame : trueMasks.names()) {
+        record Frame(LabelMap truth, LabelMap found) {}
+        Function<String, Frame> read = frame -> {
             String tracks = foundNames.get(frame);
             if (tracks == null) {
                 throw badInput(
@@ -143,8 +146,11 @@ public final class TrackEvaluation {
             if (ignoredMasks.isPresent() && ignoredMasks.get().has(frame)) {
                 judged = without(ignoredMasks.get().read(frame), judged, trueMasks.file(frame));
             }
-            evaluation.add(judged.resized(size.width(), size.height()), labels);
-        }
+            return new Frame(judged.resized(size.width(), size.height()), labels);
+        };
+        trueMasks.names().stream()
+                .gather(Parallel.mapOnAllCores(read))
+                .forEach(frame -> evaluation.add(frame.truth(), frame.found()));
         return evaluation.result();
     }
 

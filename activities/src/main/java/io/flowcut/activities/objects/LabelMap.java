@@ -167,6 +167,9 @@ public record LabelMap(int width, int height, byte[] labels, byte @Nullable [] h
 
     /** The labels at another size, each pixel that of the nearest one here. */
     public LabelMap resized(int newWidth, int newHeight) {
+        if (newWidth == width && newHeight == height) {
+            return this;
+        }
         return of(newWidth, newHeight, isDeep(), i -> {
             int y = i / newWidth;
             int row = (int) ((y + 0.5) / newHeight * height);

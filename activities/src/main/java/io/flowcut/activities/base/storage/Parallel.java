@@ -11,7 +11,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Gatherer;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +50,11 @@ public final class Parallel {
     /** Like {@link #onAllCores(Collection, Consumer)}, on fewer cores where each call holds many bytes in memory. */
     public static <T> void onAllCores(Collection<T> items, long bytes, Consumer<T> action) {
         forEach(Math.min(Runtime.getRuntime().availableProcessors(), filesInMemory(bytes)), items, action);
+    }
+
+    /** Maps a stream on all cores, a few items ahead of its consumer. Results and failures keep their order. */
+    public static <T, R> Gatherer<T, ?, R> mapOnAllCores(Function<T, R> mapper) {
+        return Gatherers.mapConcurrent(2 * Runtime.getRuntime().availableProcessors(), mapper);
     }
 
     /** Returns when all is done; the first failure ends it. */

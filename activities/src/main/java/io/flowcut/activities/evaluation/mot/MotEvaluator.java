@@ -5,6 +5,7 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
@@ -47,6 +48,8 @@ public final class MotEvaluator {
             return MotScores.combined(sequences.values());
         }
     }
+
+    private record Frame(List<MotDetection> truth, List<MotDetection> predicted) {}
 
     /** @param predicted an output of {@code flowcut label} or another dataset with masks, or MOTChallenge or MOTS text */
     public MotEvaluator(Path predicted, MotOptions options) {
@@ -107,14 +110,18 @@ public final class MotEvaluator {
             Predicate<MotDetection> wanted = classes.inPredictions(predicted, firstClass, truth, tracks);
             IntUnaryOperator place = places(name, truth, tracks, first);
             Overlaps overlaps = new Overlaps();
-            frames(truth, tracks, first, info).forEach(frame -> {
-                List<MotDetection> inFrame = tracks.detections().apply(place.applyAsInt(frame)).stream()
-                        .filter(one -> !(one.ignored() && tracks.masks()))
-                        .filter(wanted)
-                        .toList();
-                categorySeen |= !inFrame.isEmpty();
-                rules.add(truth.detections().apply(frame), inFrame, overlaps);
-            });
+            frames(truth, tracks, first, info)
+                    .boxed()
+                    .gather(Parallel.mapOnAllCores(frame -> new Frame(
+                            truth.detections().apply(frame), tracks.detections().apply(place.applyAsInt(frame)))))
+                    .forEach(frame -> {
+                        List<MotDetection> inFrame = frame.predicted().stream()
+                                .filter(one -> !(one.ignored() && tracks.masks()))
+                                .filter(wanted)
+                                .toList();
+                        categorySeen |= !inFrame.isEmpty();
+                        rules.add(frame.truth(), inFrame, overlaps);
+                    });
             scores.put(name, MotScores.of(overlaps));
         });
         if (options.category().isPresent() && !categorySeen) {

@@ -4,6 +4,7 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Label images, a {@link MaskFolder} for each video: DAVIS in all its layouts, the Cell Tracking Challenge, and what FlowCut writes. Where there
@@ -80,17 +82,19 @@ final class PngDataset implements LabelledDataset {
         FrameSize size = new FrameSize(video.width(), video.height());
         Set<String> unread = new LinkedHashSet<>(folder.names());
         List<String> names = List.copyOf(frames(clip).keySet());
-        for (int i = 0; i < names.size(); i++) {
-            int frame = i;
-            if (unread.remove(names.get(frame))) {
-                Map<Integer, Rle> objects = folder.read(names.get(frame), size).objects();
-                objects.forEach((label, mask) ->
-                        byLabel.computeIfAbsent(label, key -> new ArrayList<>()).add(new TrackMask(frame, mask, 1)));
-            }
-        }
+        names.forEach(unread::remove);
         if (!unread.isEmpty()) {
             throw badInput(folder.file(unread.iterator().next()), "there is no image of this name");
         }
+        record Frame(int index, Map<Integer, Rle> objects) {}
+        IntStream.range(0, names.size())
+                .filter(i -> folder.has(names.get(i)))
+                .boxed()
+                .gather(Parallel.mapOnAllCores(
+                        i -> new Frame(i, folder.read(names.get(i), size).objects())))
+                .forEach(frame -> frame.objects()
+                        .forEach((label, mask) -> byLabel.computeIfAbsent(label, _ -> new ArrayList<>())
+                                .add(new TrackMask(frame.index(), mask, 1))));
         Map<Long, Long> parents = new HashMap<>();
         for (String name : CellTracking.LISTS) {
             Location list = Location.of(clip.masks().resolve(name));
