@@ -109,16 +109,13 @@ public record TrainingActivitiesImpl(
         try (WorkFolder folder = new WorkFolder()) {
             StoredFolder stored = new StoredFolder(store);
             stored.fetch(stored.files(files), folder.path());
-            backend.requireUsable(folder.path());
             return work.apply(folder.path());
         }
     }
 
     @Override
     public String publishModel(PublishRequest request) {
-        ArtifactRef best = request.rounds().get(request.best() - 1).model().files();
-        return ActivityBoundary.call(progress -> withModel(
-                best,
-                usable -> new ModelPublisher(store).publish(request, new OutputFolder(outputs, request.output()))));
+        return ActivityBoundary.call(
+                progress -> new ModelPublisher(store).publish(request, new OutputFolder(outputs, request.output())));
     }
 }

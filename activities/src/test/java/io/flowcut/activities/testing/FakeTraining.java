@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -60,9 +59,6 @@ public final class FakeTraining implements TrainingBackend {
 
     /** The digest of the weights to start from. */
     public volatile Supplier<Optional<String>> weights = Optional::empty;
-
-    /** Models that cannot be run, as after an upgrade. */
-    public volatile Predicate<Path> unusable = model -> false;
 
     private volatile Optional<ArtifactStore> store = Optional.empty();
 
@@ -121,13 +117,6 @@ public final class FakeTraining implements TrainingBackend {
     @Override
     public void recordVideos(Path model, String dataset, NetworkConfig network) {
         // Its clips come from no video.
-    }
-
-    @Override
-    public void requireUsable(Path model) {
-        if (unusable.test(model)) {
-            throw FlowCutException.lost("the model", "is of another release", null);
-        }
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
-import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.models.trained.TrainingVideos;
 import io.flowcut.activities.output.OutputFolder;
@@ -134,14 +133,6 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
             String validation = dataset.validationDigest();
             return new TrainingData(
                     output, written.digest(), dataset.name(), written.segments(), validated, validation);
-        }
-    }
-
-    /** An earlier release exported models without their objectness network. A training run that it began then starts again. */
-    @Override
-    public void requireUsable(Path model) {
-        if (ModelDescription.read(model).lacksObjectness(model)) {
-            throw FlowCutException.lost("the model", "was trained on the objectness network of another release", null);
         }
     }
 

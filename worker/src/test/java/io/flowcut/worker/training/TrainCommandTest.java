@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,22 +84,6 @@ class TrainCommandTest {
     private static JsonNode lastLine(Run run) throws IOException {
         assertThat(run.exitCode()).as(run.err()).isZero();
         return new ObjectMapper().readTree(run.out().strip().lines().reduce("", (a, b) -> b));
-    }
-
-    @Test
-    void aModelThatBecameUnusableAfterItsValidationMakesTheRunStartAgain() throws Exception {
-        FakeTraining training = new FakeTraining();
-        String[] command = {
-            "train", "--data=" + data, "--out=" + folder.resolve("out"), "--json", "--set=training.steps=2"
-        };
-        lastLine(TrainingProgram.run(Map.of(), training, command));
-        AtomicInteger checks = new AtomicInteger();
-        training.unusable = model -> checks.incrementAndGet() == 1;
-
-        // The validation is stored by now, so only publishing looks at the model.
-        lastLine(TrainingProgram.run(Map.of(), training, command));
-
-        assertThat(checks).hasValue(2);
     }
 
     @Test

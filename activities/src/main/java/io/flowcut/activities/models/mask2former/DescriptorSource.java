@@ -2,6 +2,8 @@ package io.flowcut.activities.models.mask2former;
 
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ReleasedWeights;
@@ -21,20 +23,19 @@ final class DescriptorSource {
      * @throws FlowCutException of type MissingModel when the folder lacks its copy of a network that is not shipped
      */
     static Optional<ObjectnessNetwork> ownCopy(String name, Path folder, ModelRuntime runtime) {
-        ModelDescription description = ModelDescription.read(folder);
-        String checkpoint = description.look();
+        String checkpoint = ModelDescription.read(folder).look();
         if (checkpoint.isEmpty() || checkpoint.equals(ObjectnessNetwork.SHIPPED)) {
             return Optional.empty();
         }
         if (checkpoint.equals(ReleasedWeights.CHECKPOINT)) {
             return Optional.of(new ObjectnessNetwork(runtime, ShippedModel.DAVIS_OBJECTNESS));
         }
-        if (description.lacksObjectness(folder)) {
+        Path file = folder.resolve(ModelDescription.OBJECTNESS);
+        if (!DiskFiles.FAST.isFile(Location.of(file))) {
             throw missingModel(
                     name,
                     "this model needs the objectness network of another release; copy the whole folder that flowcut train wrote");
         }
-        Path file = folder.resolve(ModelDescription.OBJECTNESS);
         return Optional.of(new ObjectnessNetwork(runtime.network(name, file), checkpoint));
     }
 }

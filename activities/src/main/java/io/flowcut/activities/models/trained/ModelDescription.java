@@ -11,7 +11,6 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.WorkFolder;
-import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.store.ReleasedWeights;
 import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.workflows.config.NetworkConfig;
@@ -134,13 +133,6 @@ public record ModelDescription(
         String all = look.isEmpty() ? weights : (weights + " " + ShippedModel.OBJECTNESS.provenance()).strip();
         return new ModelDescription(
                 format, network, clipFrames, input, look, step, seed, classes, all, terms, recipe, chosenSize);
-    }
-
-    /** Whether the model takes the patch descriptors of a network that is neither the shipped one nor in its folder. */
-    public boolean lacksObjectness(Path folder) {
-        return !look.isEmpty()
-                && !look.equals(ObjectnessNetwork.SHIPPED)
-                && !DiskFiles.FAST.isFile(Location.of(folder.resolve(OBJECTNESS)));
     }
 
     /**

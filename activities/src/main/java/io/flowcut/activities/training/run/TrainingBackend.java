@@ -34,9 +34,6 @@ public interface TrainingBackend {
     /** Notes in the folder of a model which videos it has learned from: those of a dataset, and those of the model that it started from. */
     void recordVideos(Path model, String dataset, NetworkConfig network);
 
-    /** @throws FlowCutException of type LostArtifact when this release cannot run an exported model, after which the training run starts again */
-    void requireUsable(Path model);
-
     /**
      * Metrics of a model on the validation side of a dataset. The step and the time are filled in by the caller.
      *

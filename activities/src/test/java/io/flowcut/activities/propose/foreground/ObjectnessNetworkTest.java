@@ -115,7 +115,6 @@ class ObjectnessNetworkTest {
         ModelDescription released = ModelDescription.read(model);
 
         assertThat(released.terms()).contains("CC BY-NC 4.0");
-        assertThat(released.lacksObjectness(model)).isTrue();
     }
 
     @Test
