@@ -39,7 +39,7 @@
 
   <properties>
     <!-- FlowCut's version. -->
-    <revision>0.8.0</revision>
+    <revision>0.9.0</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <tests.groups/>
     <tests.forks>2</tests.forks>

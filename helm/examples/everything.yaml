@@ -75,7 +75,7 @@ pools:
   gpu:
     queues: [gpu]
     image:
-      tag: 0.8.0-cuda
+      tag: 0.9.0-cuda
     resources:
       requests: {cpu: "6", memory: 24Gi, nvidia.com/gpu: 1, ephemeral-storage: 60Gi}
       limits: {memory: 24Gi, nvidia.com/gpu: 1, ephemeral-storage: 60Gi}

@@ -24,7 +24,7 @@ pools:
   gpu:
     queues: [gpu, training]
     image: &cuda
-      tag: 0.8.0-cuda
+      tag: 0.9.0-cuda
     javaOptions: ["-Xmx6g"]
     resources: &gpu
       requests: {cpu: "6", memory: 24Gi, nvidia.com/gpu: 1}

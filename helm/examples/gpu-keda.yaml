@@ -36,7 +36,7 @@ pools:
   gpu:
     queues: [gpu, training]
     image:
-      tag: 0.8.0-cuda
+      tag: 0.9.0-cuda
     javaOptions: ["-Xmx6g"]
     resources: &gpu
       requests:
@@ -72,7 +72,7 @@ pools:
   ondemand:
     enabled: true
     image:
-      tag: 0.8.0-cuda
+      tag: 0.9.0-cuda
     javaOptions: ["-Xmx6g"]
     resources: *gpu
     affinity:

@@ -14,7 +14,7 @@ pools:
   gpu:
     queues: [gpu, training]
     image:
-      tag: 0.8.0-forklifts
+      tag: 0.9.0-forklifts
     models:
       # `flowcut models add` prints the digest. A pod whose image has other files does not start.
       - uri: /opt/forklifts

@@ -97,7 +97,7 @@ func TestPoolsAreAsTheValuesSay(t *testing.T) {
 	if amount := worker.Resources.Limits["nvidia.com/gpu"]; amount.Value() != 1 {
 		t.Errorf("%v GPUs", amount)
 	}
-	if worker.Image != "registry.example.com/flowcut:0.8.0-cuda" {
+	if worker.Image != "registry.example.com/flowcut:0.9.0-cuda" {
 		t.Errorf("image %s", worker.Image)
 	}
 	if len(spec.Tolerations) != 2 || spec.NodeSelector["cloud.google.com/gke-spot"] != "true" {
