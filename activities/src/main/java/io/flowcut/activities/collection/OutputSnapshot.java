@@ -50,6 +50,8 @@ import org.slf4j.LoggerFactory;
 public final class OutputSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger(OutputSnapshot.class);
     private static final RecordedOrigin UNKNOWN = new RecordedOrigin("", "", Map.of());
+    private static final String NO_ARTIFACTS =
+            "the artifacts of these labels are missing; name their store with --set storage.uri=URI, or run flowcut label again";
 
     private final FileSystem files;
     private final ArtifactStore store;
@@ -126,7 +128,7 @@ public final class OutputSnapshot {
     /**
      * How its videos ended, before any correction, and with the places where they lie now.
      *
-     * @throws FlowCutException of type BadInput when run.json or the artifacts of the labels are missing
+     * @throws FlowCutException of type BadInput or LostArtifact when run.json or the artifacts of the labels are missing
      */
     public ArtifactRef found() {
         return found.get();
@@ -134,16 +136,18 @@ public final class OutputSnapshot {
 
     private ArtifactRef findOutcomes() {
         summary();
-        OutputManifest manifest = run.orElseThrow(() -> FlowCutException.badInput(
-                root,
-                "the artifacts of its labels are missing; run flowcut label again, or name their store"
-                        + " with --set storage.uri=..."));
+        OutputManifest manifest = run.orElseThrow(() -> FlowCutException.badInput(root, NO_ARTIFACTS));
         MovedVideos places = StoredSummary.places(files, root);
-        return new Outcomes(store).replace(manifest.found(), video -> {
-            String before = video.info().source().uri();
-            String now = places.find(before, video.info().digest());
-            return now.equals(before) ? Optional.empty() : Optional.of(video.at(now));
-        });
+        try {
+            return new Outcomes(store).replace(manifest.found(), video -> {
+                String before = video.info().source().uri();
+                String now = places.find(before, video.info().digest());
+                return now.equals(before) ? Optional.empty() : Optional.of(video.at(now));
+            });
+        } catch (FlowCutException e) {
+            e.rethrowUnless(ErrorType.LOST_ARTIFACT);
+            throw FlowCutException.lost(root, NO_ARTIFACTS, e);
+        }
     }
 
     /** The corrections of its videos as they are stored now. The labels may lack the latest. */

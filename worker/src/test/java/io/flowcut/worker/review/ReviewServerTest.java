@@ -475,6 +475,10 @@ class ReviewServerTest {
         }
         assertThat(Outputs.run(List.of("review", folder.toString(), "--serve")).err())
                 .contains("no run.json there");
+        String otherStore = "--set=storage.uri=" + folder.resolve("other-store");
+        assertThat(Outputs.run(List.of("review", out.toString(), "--serve", otherStore))
+                        .err())
+                .contains("the artifacts of these labels are missing; name their store");
         assertThat(Outputs.run(List.of("review", out.toString(), "--port", "80"))
                         .err())
                 .contains("--port has no effect without --serve");
