@@ -32,6 +32,8 @@ from ultralytics.data.augment import LetterBox  # noqa: E402
 from ultralytics.nn.tasks import yaml_model_load  # noqa: E402
 
 FLOOR = 0.05
+# Ultralytics validates at this threshold. Its default for predictions differs between versions.
+NMS_IOU = 0.7
 NAMES = ["person", "traffic light", "driver's cab", "Straßenbahn: alt"]
 PHOTO = Image.open(ultralytics.ASSETS / "bus.jpg").crop((0, 200, 810, 901))
 # Random networks amplify how a resized image is rounded. Blocks of 8 x 8 pixels shrink without rounding.
@@ -87,7 +89,7 @@ def yolo(folder: Path, config: str, **options: Any) -> None:
     file = model.export(format="onnx", simplify=False, **{"imgsz": 192, **options})
     if model.task in ("detect", "segment"):
         size = options.get("imgsz", 192)
-        found = maker(file).predict(BLOCKS, conf=FLOOR, imgsz=size, retina_masks=True)[0]
+        found = maker(file).predict(BLOCKS, conf=FLOOR, iou=NMS_IOU, imgsz=size, retina_masks=True)[0]
         names = [found.names[index] for index in found.boxes.cls.int().tolist()]
         record(folder, found.boxes.xyxy, found.boxes.conf, names, found.masks and found.masks.data)
 

@@ -31,7 +31,7 @@ record YoloLayout(OnnxSignature graph, boolean isRtDetr) implements Layout {
     private static final String RT_DETR = "(?is).*rt-?detr.*";
 
     private static final int MOST = 300;
-    /** The IoU above which the weaker of two boxes of a class is suppressed, as their makers have it. */
+    /** The IoU above which the weaker of two boxes of a class is suppressed, as in Ultralytics' validation. */
     private static final double OVERLAP = 0.7;
 
     private static final double OVERLAP_V5 = 0.45;
