@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,22 +115,29 @@ class FootageRunTest {
 
     @ParameterizedTest
     @CsvSource({
-        "black-bars, bars.mp4, plain.mp4, 194",
-        "overlay, overlay.mp4, plain.mp4, 0",
-        "slow-motion, 240fps.mp4, 24fps.mp4, 0",
-        "hdr, pq.mp4, sdr.mp4, 0"
+        "black-bars, bars.mp4, plain.mp4, 194, 16",
+        "overlay, overlay.mp4, plain.mp4, 0, 16",
+        "slow-motion, 240fps.mp4, 24fps.mp4, 0, 1",
+        "hdr, pq.mp4, sdr.mp4, 0, 16"
     })
-    void footageAsItComesHasTheLabelsOfItsCleanTwin(String kind, String video, String twin, int top)
+    void footageAsItComesHasTheLabelsOfItsCleanTwin(String kind, String video, String twin, int top, int sharedFrames)
             throws IOException {
         Path cases = Golden.shared().resolve("cases").resolve(kind).toAbsolutePath();
         JsonNode found = label(cases.resolve(video), "out");
         JsonNode clean = label(cases.resolve(twin), "twin");
 
         assertThat(found.get("annotations")).hasSameSizeAs(clean.get("annotations"));
-        Rle first = mask(found.at("/annotations/0/segmentations/0"));
-        assertThat(first.iou(
-                        mask(clean.at("/annotations/0/segmentations/0")).placed(0, top, first.width(), first.height())))
-                .isGreaterThan(0.75);
+        JsonNode masks = found.at("/annotations/0/segmentations");
+        JsonNode cleanMasks = clean.at("/annotations/0/segmentations");
+        // Single frames differ more, because small changes decide whether the gap between two legs is filled.
+        double meanIou = IntStream.range(0, sharedFrames)
+                .mapToDouble(frame -> {
+                    Rle mask = mask(masks.get(frame));
+                    return mask.iou(mask(cleanMasks.get(frame)).placed(0, top, mask.width(), mask.height()));
+                })
+                .average()
+                .orElseThrow();
+        assertThat(meanIou).isGreaterThan(0.75);
     }
 
     static Rle mask(JsonNode segmentation) {
