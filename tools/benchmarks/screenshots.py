@@ -78,7 +78,7 @@ def save(page: webdriver.Chrome, file: Path, height: int | None = None) -> str:
 def report(runs: Runs) -> Iterator[str]:
     if not (file := runs.out / "demo/report.html").exists():
         flowcut("demo", "--out", file.parent, "-q")
-    with browser(1100, 985) as page:
+    with browser(1100, 1022) as page:
         page.get(file.as_uri())
         yield save(page, runs.out / "images/report.jpg")
 
@@ -96,7 +96,8 @@ def footage_labels(runs: Runs, name: str = "labels", options: str = "", only: Co
 
 
 def review(runs: Runs) -> Iterator[str]:
-    with server(FLOWCUT, "review", footage_labels(runs), "--serve") as process, browser(1360, 350) as page:
+    store = f"--set=storage.uri={runs.out}/footage/store"
+    with server(FLOWCUT, "review", footage_labels(runs), "--serve", store) as process, browser(1360, 350) as page:
         assert process.stdout is not None
         page.get(process.stdout.readline().strip())
         page.find_element(By.CSS_SELECTOR, ".tile img")
