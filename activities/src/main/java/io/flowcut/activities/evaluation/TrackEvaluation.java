@@ -149,7 +149,7 @@ public final class TrackEvaluation {
             return new Frame(judged.resized(size.width(), size.height()), labels);
         };
         trueMasks.names().stream()
-                .gather(Parallel.mapOnAllCores(read))
+                .gather(Parallel.mapOnAllCores(2L * size.width() * size.height(), read))
                 .forEach(frame -> evaluation.add(frame.truth(), frame.found()));
         return evaluation.result();
     }

@@ -52,9 +52,14 @@ public final class Parallel {
         forEach(Math.min(Runtime.getRuntime().availableProcessors(), filesInMemory(bytes)), items, action);
     }
 
-    /** Maps a stream on all cores, a few items ahead of its consumer. Results and failures keep their order. */
-    public static <T, R> Gatherer<T, ?, R> mapOnAllCores(Function<T, R> mapper) {
-        return Gatherers.mapConcurrent(2 * Runtime.getRuntime().availableProcessors(), mapper);
+    /**
+     * Maps a stream on all cores, a few items ahead of its consumer. Results and failures keep their order.
+     *
+     * @param bytes what each call holds in memory, which limits the calls at a time
+     */
+    public static <T, R> Gatherer<T, ?, R> mapOnAllCores(long bytes, Function<T, R> mapper) {
+        return Gatherers.mapConcurrent(
+                Math.min(2 * Runtime.getRuntime().availableProcessors(), filesInMemory(bytes)), mapper);
     }
 
     /** Returns when all is done; the first failure ends it. */

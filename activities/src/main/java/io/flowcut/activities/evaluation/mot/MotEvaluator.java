@@ -13,6 +13,7 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.formats.labels.MotLabels;
 import io.flowcut.activities.formats.pairing.Pairing;
+import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.StoredSummary;
 import java.nio.file.Files;
@@ -110,10 +111,15 @@ public final class MotEvaluator {
             Predicate<MotDetection> wanted = classes.inPredictions(predicted, firstClass, truth, tracks);
             IntUnaryOperator place = places(name, truth, tracks, first);
             Overlaps overlaps = new Overlaps();
+            FrameSize size = truth.size();
+            long pixels = size == null ? 0 : (long) size.width() * size.height();
             frames(truth, tracks, first, info)
                     .boxed()
-                    .gather(Parallel.mapOnAllCores(frame -> new Frame(
-                            truth.detections().apply(frame), tracks.detections().apply(place.applyAsInt(frame)))))
+                    .gather(Parallel.mapOnAllCores(
+                            pixels,
+                            frame -> new Frame(
+                                    truth.detections().apply(frame),
+                                    tracks.detections().apply(place.applyAsInt(frame)))))
                     .forEach(frame -> {
                         List<MotDetection> inFrame = frame.predicted().stream()
                                 .filter(one -> !(one.ignored() && tracks.masks()))

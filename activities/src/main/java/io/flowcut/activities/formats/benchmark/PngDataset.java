@@ -91,6 +91,7 @@ final class PngDataset implements LabelledDataset {
                 .filter(i -> folder.has(names.get(i)))
                 .boxed()
                 .gather(Parallel.mapOnAllCores(
+                        (long) size.width() * size.height(),
                         i -> new Frame(i, folder.read(names.get(i), size).objects())))
                 .forEach(frame -> frame.objects()
                         .forEach((label, mask) -> byLabel.computeIfAbsent(label, _ -> new ArrayList<>())
