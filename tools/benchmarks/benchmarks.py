@@ -198,7 +198,6 @@ PARTS: dict[str, Callable[[Runs], Iterator[str]]] = {
     "report-page": partial(images, "screenshots", "report"),
     "review-page": partial(images, "screenshots", "review"),
     "tutorial-pages": partial(images, "screenshots", "tutorials"),
-    "mlflow-pages": partial(images, "screenshots", "mlflow"),
 }
 
 

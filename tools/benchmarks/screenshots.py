@@ -219,7 +219,12 @@ def main_tutorial(runs: Runs) -> Iterator[str]:
             page.get("http://127.0.0.1:5000/#/experiments/1/runs")
             page.find_element(By.PARTIAL_LINK_TEXT, "label labels").click()
             yield save(page, images / "mlflow-labelling.png")
-        yield type_into(shell, *again, *stop)
+            yield type_into(shell, *again)
+            page.get("http://127.0.0.1:5000/#/experiments/1/runs")
+            page.refresh()
+            page.find_element(By.PARTIAL_LINK_TEXT, "train ").click()
+            yield save(page, images / "mlflow-training.png")
+        yield type_into(shell, *stop)
 
 
 def show_timeline(page: webdriver.Chrome, last_step: str) -> None:
@@ -237,43 +242,3 @@ def open_mlflow(page: webdriver.Chrome, address: str) -> None:
 def listens(port: int) -> bool:
     with socket.socket() as probe:
         return probe.connect_ex(("127.0.0.1", port)) == 0
-
-
-def mlflow(runs: Runs) -> Iterator[str]:
-    outputs = [runs.labels(name) for name in ("davis17", "davis17-best")]
-    for labels in outputs:
-        flowcut("evaluate", "davis", "--gt", runs.data / "davis17/Annotations", "--pred", labels / "masks")
-    training = runs.model("davis17").parent
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
-    address = f"http://127.0.0.1:{port}"
-    os.environ.update(MLFLOW_DISABLE_TELEMETRY="true", MLFLOW_SERVER_ENABLE_JOB_EXECUTION="false")
-
-    def push(output: Path) -> None:
-        # Receipts of an earlier call are those of another server.
-        for receipt in output.glob(".flowcut/tracking/*.sent"):
-            receipt.unlink()
-        environment = os.environ | {"MLFLOW_TRACKING_URI": address}
-        subprocess.run([FLOWCUT, "tracking", "push", output], env=environment, stdout=subprocess.DEVNULL, check=True)
-
-    with tempfile.TemporaryDirectory() as store:
-        options = (
-            f"--backend-store-uri=sqlite:///{store}/mlflow.db",
-            f"--artifacts-destination={store}",
-            "--workers=1",
-            "--uvicorn-opts=--no-access-log",
-        )
-        with server(sys.executable, "-m", "mlflow", "server", f"--port={port}", *options), browser(1500, 760) as page:
-            WebDriverWait(page, 3 * PATIENCE_SECONDS).until(lambda _: listens(port))
-            for labels in outputs:
-                push(labels)
-            open_mlflow(page, address)
-            page.get(f"{address}/#/experiments/1/runs?compareRunsMode=CHART")
-            # Without a mouse, the toolbars of the charts never hide.
-            page.execute_script("document.head.insertAdjacentHTML('beforeend', '<style>.modebar{display:none}')")
-            page.find_element(By.CSS_SELECTOR, "input[placeholder*='metric charts']").send_keys("davis.*-Mean")
-            yield save(page, runs.out / "images/mlflow-comparison.png")
-            push(training)
-            page.refresh()
-            page.find_element(By.PARTIAL_LINK_TEXT, "train ").click()
-            yield save(page, runs.out / "images/mlflow-training.png")
