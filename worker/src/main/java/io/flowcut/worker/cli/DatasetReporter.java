@@ -2,6 +2,7 @@ package io.flowcut.worker.cli;
 
 import com.google.common.collect.ImmutableMap;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.assembly.AssemblyResult;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import java.util.Map;
@@ -40,7 +41,7 @@ record DatasetReporter(Terminal terminal, OutputOptions output) {
 
     private void line(String side, AssemblyResult.Split split) {
         terminal.printf(
-                "%s: %d videos, %d segments, %d instances, mean score %.3f%n",
-                side, split.videos(), split.segments(), split.instances(), split.meanScore());
+                "%s: %s, %d segments, %d instances, mean score %.3f%n",
+                side, Markdown.count(split.videos(), "video"), split.segments(), split.instances(), split.meanScore());
     }
 }

@@ -104,7 +104,7 @@ final class EvaluateCommand extends BaseCommand {
                         truth, Optional.empty(), predictions.masksOfVideo(predicted), predictions.pairing());
                 predictions.pairing().notes().forEach(this::note);
             }
-            printf("%d frames with truth%n", found.frames());
+            printf("%d frames with ground truth%n", found.frames());
             Object best = found.bestTrack().isPresent() ? found.bestTrack().getAsInt() : "none";
             printf("best single track: IoU %.3f (track %s)%n", found.bestTrackIou(), best);
             printf("all tracks: IoU %.3f%n", found.allTracksIou());

@@ -6,6 +6,7 @@ import io.flowcut.worker.demo.DemoClip;
 import io.flowcut.worker.demo.GeneratedOutput;
 import io.flowcut.worker.demo.GeneratedVideos;
 import io.flowcut.worker.report.OutputSummary;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import java.nio.file.Path;
 import java.util.Map;
@@ -102,8 +103,12 @@ final class GenerateCommand extends BaseCommand {
                 "folder", folder.toString());
         output.report(terminal(), json, () -> {
             printf(
-                    "generated %d clips: %d frames, %d tracks, %d segments in %.1f s%n",
-                    counts.videos(), counts.frames(), counts.tracks(), counts.segments(), summary.seconds());
+                    "generated %s: %d frames, %d tracks, %d segments in %.1f s%n",
+                    Markdown.count(counts.videos(), "clip"),
+                    counts.frames(),
+                    counts.tracks(),
+                    counts.segments(),
+                    summary.seconds());
             println("frames: " + folder.resolve("frames"));
         });
     }
