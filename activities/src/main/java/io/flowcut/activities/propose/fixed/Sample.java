@@ -20,9 +20,16 @@ import org.bytedeco.opencv.opencv_core.Mat;
  *
  * @param dark nearly the darkest value of each pixel
  * @param light nearly the lightest
+ * @param shifts whether the camera moves at all
  * @param pans whether the corners move further than a tremble and two knocks explain. The frames then stay in their poses
  */
-record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, PlanarImage light, boolean pans) {
+record Sample(
+        List<PlanarImage> frames,
+        PlanarImage dark,
+        PlanarImage median,
+        PlanarImage light,
+        boolean shifts,
+        boolean pans) {
     private static final int FRAMES = 25;
 
     /** How far a camera trembles to either side, relative to the longer side of the frame. */
@@ -50,6 +57,7 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
         int count = frames.size();
         PlanarImage middle = frames.get(count / 2);
         List<Pose> poses = frames.stream().map(new Alignment(middle)::of).toList();
+        boolean shifts = !poses.stream().allMatch(Pose.SAME::equals);
         boolean pans = pans(poses, middle.size());
         int[] exposedAlike = IntStream.range(0, count)
                 .filter(t -> Light.isExposedLike(frames.get(t), middle))
@@ -66,7 +74,7 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
                 .mapToObj(channel -> ranks(usual, channel, outliers, usual.size() / 2, usual.size() - 1 - outliers))
                 .toList();
         IntFunction<PlanarImage> image = rank -> middle.byChannel(channel -> ranked.get(channel)[rank]);
-        return new Sample(frames, image.apply(0), image.apply(1), image.apply(2), pans);
+        return new Sample(frames, image.apply(0), image.apply(1), image.apply(2), shifts, pans);
     }
 
     /** An image as it would look at the moment of a reference, towards which it has this pose. */
@@ -86,7 +94,12 @@ record Sample(List<PlanarImage> frames, PlanarImage dark, PlanarImage median, Pl
     Sample halved() {
         UnaryOperator<PlanarImage> half = image -> image.map(Plane::halved);
         return new Sample(
-                frames.stream().map(half).toList(), half.apply(dark), half.apply(median), half.apply(light), pans);
+                frames.stream().map(half).toList(),
+                half.apply(dark),
+                half.apply(median),
+                half.apply(light),
+                shifts,
+                pans);
     }
 
     /** In pixels. */

@@ -87,15 +87,17 @@ record Scene(Background background, Background withoutMotionless, Levels levels,
         Levels levels = Levels.of(sample, background.image(), 1, background.plain());
         List<Evidence> frames = Evidence.of(sample, background, levels);
         Examples examples = Examples.of(frames, background.image(), levels);
+        boolean allRest = background.resting().stream().mapToInt(Blob::area).sum() > 0.7 * examples.together();
         // On a plain ground, the only corners are those of objects, which may drift together.
         boolean cameraMoves = sample.pans() && !background.plain();
-        Verdict verdict = cameraMoves ? Verdict.NOTHING : Verdict.of(frames, levels, background.plain());
+        // Alignment is never exact, so stains and road markings stir like sleeping animals when the camera shifts.
+        boolean mayBeEmpty = allRest && sample.shifts();
+        Verdict verdict = cameraMoves || mayBeEmpty ? Verdict.NOTHING : Verdict.of(frames, levels, background.plain());
         if (background.plain() && examples.area() > LARGE) {
             levels = Levels.of(sample, background.image(), 2, background.plain());
         }
 
         // What only rests is too weak an example for what does not even stir.
-        boolean allRest = background.resting().stream().mapToInt(Blob::area).sum() > 0.7 * examples.together();
         List<Blob> motionless = allRest ? List.of() : RestingObjects.motionless(background.image(), levels, examples);
         return new Scene(background, background.without(motionless, levels), levels, examples, verdict);
     }

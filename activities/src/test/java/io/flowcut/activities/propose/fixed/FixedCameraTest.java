@@ -103,6 +103,25 @@ class FixedCameraTest {
     }
 
     @Test
+    void marksOnAnEmptyFloorAreRefusedWhenTheCameraDrifts() {
+        // The right side drifts further, as a slanted floor does, so no pose aligns all marks.
+        Floor drifting = (t, x, y) -> markedFloor(x - t * (0.04 + 0.06 * x * x / 240 / 240), y);
+        assertThat(new Arena(30, drifting, t -> List.of()).verdict().suits()).isFalse();
+        assertThat(new Arena(30, (t, x, y) -> markedFloor(x, y), FixedCameraTest::walker)
+                        .verdict()
+                        .suits())
+                .isTrue();
+    }
+
+    /** Faint specks give corners to align by, and two bright marks and a line lie on smooth ground. */
+    private static double markedFloor(double x, double y) {
+        double speck = Math.hypot(Math.IEEEremainder(x - 15, 30), Math.IEEEremainder(y - 15, 30));
+        double mark = Math.hypot(Math.min(Math.abs(x - 60), Math.abs(x - 210)), y - 60);
+        double line = Math.abs(y - 120);
+        return 110 + 30 * Math.clamp(3 - speck, 0, 1) + 110 * Math.clamp(Math.max(7 - mark, 3 - line), 0, 1);
+    }
+
+    @Test
     void patternedObjectsThatChangeTheirSizeAreLeftToMotion() {
         Verdict verdict = new Arena(
                         40,
