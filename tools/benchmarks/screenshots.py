@@ -5,7 +5,6 @@ import os
 import runpy
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
@@ -23,6 +22,7 @@ from selenium.webdriver.common.by import By
 from selenium.webdriver.support.wait import WebDriverWait
 
 from benchmark_runs import SAM, Runs
+from cluster import listens
 from measure import FLOWCUT, flowcut
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -237,8 +237,3 @@ def open_mlflow(page: webdriver.Chrome, address: str) -> None:
     page.get(f"{address}/#/experiments/1/runs")
     page.find_element(By.CSS_SELECTOR, "[data-component-id='mlflow.assistant.chat_panel.close']").click()
     page.find_element(By.XPATH, "//*[text()='Model training']").click()
-
-
-def listens(port: int) -> bool:
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
