@@ -12,6 +12,10 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 public record Work(String what, long done, long total) {
     /** Such as "120 of 400 frames decoded". A total that has proved too small is left out. */
     public String inWords() {
-        return done + (total > 0 && total >= done ? " of " + total : "") + " " + what;
+        if (total > 0 && total >= done) {
+            return done + " of " + total + " " + what;
+        }
+        // The noun is a plural, which cannot follow a 1.
+        return done == 1 ? what + ": 1" : done + " " + what;
     }
 }
