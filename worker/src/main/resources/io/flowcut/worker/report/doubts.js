@@ -30,11 +30,12 @@ function doubtItem({ frames, message, advice }, jump) {
 
 /**
  * @param {DoubtfulVideo} video
+ * @param {string} name
  * @param {Jump} [jump]
  */
-function doubtfulVideo({ videoId, severity, doubts }, jump) {
+function doubtfulVideo({ severity, doubts }, name, jump) {
   const heading = element("div");
-  heading.append(element("b", videoId), element("div", `severity ${severity.toFixed(2)}`, "hint"));
+  heading.append(element("b", name), element("div", `severity ${severity.toFixed(2)}`, "hint"));
   const list = element("ul");
   list.append(...doubts.map((doubt) => doubtItem(doubt, jump)));
   const entry = element("div", undefined, "doubtful");
@@ -44,11 +45,12 @@ function doubtfulVideo({ videoId, severity, doubts }, jump) {
 
 /**
  * @param {DoubtRanking} ranking
+ * @param {(videoId: string) => string} videoName
  * @param {Map<string, Jump>} jumps by the id of each video that the player has
  */
-export function showDoubts({ videos, mostDoubtful }, jumps) {
+export function showDoubts({ videos, mostDoubtful }, videoName, jumps) {
   if (!videos) return;
-  const entries = mostDoubtful.map((video) => doubtfulVideo(video, jumps.get(video.videoId)));
+  const entries = mostDoubtful.map((video) => doubtfulVideo(video, videoName(video.videoId), jumps.get(video.videoId)));
   const section = find("#doubts");
   section.hidden = false;
   section.append(element("h2", `Doubtful labels in ${counted(videos, "video")}`), ...entries.slice(0, UNFOLDED_VIDEOS));

@@ -148,13 +148,20 @@ function describe({ id, tracks }) {
   return [data.sources[id].file, ...[...classes].map(([name, n]) => `${name}: ${counted(n, "track")}`)].join(" · ");
 }
 
+/**
+ * The file name of a video, after its id if the two differ. A large job's page does not know every video's file.
+ * @param {string} id
+ */
+function videoName(id) {
+  const file = data.sources[id]?.file.replace(/\/$/, "").split("/").at(-1) ?? id;
+  return file === id || file.startsWith(`${id}.`) ? file : `${id}: ${file}`;
+}
+
 function showVideos() {
   const player = new Player(find("#player"));
   const videos = find("#videos", HTMLSelectElement);
   for (const v of data.videos) {
-    const file = data.sources[v.id].file.replace(/\/$/, "").split("/").at(-1);
-    const name = file === v.id || file?.startsWith(`${v.id}.`) ? file : `${v.id}: ${file}`;
-    videos.append(new Option(`${name} (${v.totalFrames} frames, ${counted(v.tracks.length, "track")})`));
+    videos.append(new Option(`${videoName(v.id)} (${v.totalFrames} frames, ${counted(v.tracks.length, "track")})`));
   }
   /** @param {number} index */
   const show = (index) => {
@@ -197,7 +204,7 @@ function showVideos() {
       find("#viewer").scrollIntoView();
     });
   }
-  showDoubts(run.doubts, jumps);
+  showDoubts(run.doubts, videoName, jumps);
 }
 
 showCounts();

@@ -269,11 +269,12 @@ class ReviewPageTest {
     void theReportLeadsToDoubtfulFramesAndAReviewSettlesTheDoubts() throws Exception {
         Path videos = folder.resolve("videos");
         writePulsingSquare(videos.resolve("a"), 10);
-        writePulsingSquare(videos.resolve("b"), 50);
+        writePulsingSquare(videos.resolve("b#2"), 50);
         Path doubted = folder.resolve("doubted");
         Reviewed.succeed("label", videos.toString(), "--out", doubted.toString(), "--count", "1");
         browser.open(doubted.resolve("report.html").toUri());
         browser.await("#doubts", "In the only track, the size of the mask often jumps");
+        browser.await(".doubtful:last-child b", "b_2: b#2");
         browser.click(".doubtful:last-child button");
         browser.await("#frame", "frame 11 of 0–23");
         assertThat(browser.run("return videos.selectedIndex")).isEqualTo(1L);
@@ -289,8 +290,8 @@ class ReviewPageTest {
             review.edit(new Edit.Accept(), "a", 1);
             review.awaitLabels();
             assertThat(Labels.json(doubted.resolve("run.json")).get("doubts").findValuesAsText("videoId"))
-                    .containsExactly("b");
-            review.edit(new Edit.Delete(), "b", 1);
+                    .containsExactly("b_2");
+            review.edit(new Edit.Delete(), "b_2", 1);
             review.awaitLabels();
             assertThat(Labels.json(doubted.resolve("run.json")).findValuesAsText("cause"))
                     .isEmpty();
