@@ -48,7 +48,7 @@ class ReleasedCommandsTest extends CommandTest {
             "1..5", "1");
 
     private Path released() throws IOException {
-        return TestData.unpackRelease("88d90d8d", folder);
+        return TestData.unpackRelease("75b017e7", folder);
     }
 
     private static CommandLine program() {
@@ -144,7 +144,7 @@ class ReleasedCommandsTest extends CommandTest {
         }
         String text = option.group(5).replaceAll("\\s+", " ");
         Matcher choice = CHOICE.matcher(text);
-        if (text.contains("What the clips show: shapes")) {
+        if (label.equals("KIND") && text.contains("shapes")) {
             return List.of("shapes", "mice");
         }
         if (List.of("FORMAT", "PRESET").contains(label)) {

@@ -22,14 +22,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the last release made with the networks from DAVIS, which are no longer the default. */
+/** What release 0.8.0 made with the networks from DAVIS, which are no longer the default. */
 @Tag("slow")
 @Tag("extended")
 class ReleasedNetworksTest extends CommandTest {
     private static final String NON_COMMERCIAL = "non-commercial (CC BY-NC 4.0)";
 
     private void runRelease(String... arguments) throws InterruptedException {
-        try (ProgramProcess release = ProgramProcess.released(folder, "release", Map.of(), List.of(arguments))) {
+        try (ProgramProcess release =
+                ProgramProcess.released("FLOWCUT_DAVIS_RELEASE", folder, "release", Map.of(), List.of(arguments))) {
             assertThat(release.waitFor(300)).as(release::err).isZero();
         }
     }

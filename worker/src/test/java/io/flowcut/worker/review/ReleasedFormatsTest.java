@@ -14,6 +14,7 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.testing.TestData;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,8 @@ class ReleasedFormatsTest {
                 "a24d72ef",
                 "ae235be9",
                 "594c7f29",
-                "88d90d8d"
+                "88d90d8d",
+                "75b017e7"
             })
     void namingATrackConvertsTheOutput(String release) throws Exception {
         Path labels = TestData.unpackRelease(release, folder).resolve("labels");
@@ -61,6 +63,7 @@ class ReleasedFormatsTest {
         List<Shown> tracks = tracks(labels);
         Shown first = tracks.get(0);
         List<String> classes = classes(labels);
+        boolean corrected = Files.isDirectory(labels.resolve(OutputNames.CHECKED));
 
         try (Reviewed review = new Reviewed(labels.toString())) {
             review.edit(new Edit.Name(NAME), first.video(), (int) first.id());
@@ -76,7 +79,9 @@ class ReleasedFormatsTest {
         assertThat(values(converted)).containsAllEntriesOf(recorded);
 
         assertThat(classes(labels)).startsWith(classes.toArray(String[]::new)).endsWith(NAME);
-        assertThat(tracks).as("the correction of the release").anyMatch(Shown::checked);
+        assertThat(tracks.stream().anyMatch(Shown::checked))
+                .as("the correction of the release")
+                .isEqualTo(corrected);
         List<Shown> after = tracks(labels);
         assertThat(after).zipSatisfy(tracks, (now, before) -> {
             boolean named = before.equals(first);

@@ -45,11 +45,11 @@ public final class ProgramProcess implements AutoCloseable {
         return start(command, logs, name, environment);
     }
 
-    /** The launcher of the last release, which {@code .ci/run} builds. Without its build the calling test is skipped, or fails when FLOWCUT_REQUIRE_SERVICES=1. */
-    private static String release() {
-        String launcher = System.getenv("FLOWCUT_RELEASE");
+    /** The launcher of a release, which {@code .ci/run} builds. Without its build the calling test is skipped, or fails when FLOWCUT_REQUIRE_SERVICES=1. */
+    private static String release(String variable) {
+        String launcher = System.getenv(variable);
         if (launcher == null) {
-            String missing = "no build of the release (set FLOWCUT_RELEASE)";
+            String missing = "no build of the release (set " + variable + ")";
             if ("1".equals(System.getenv("FLOWCUT_REQUIRE_SERVICES"))) {
                 throw new IllegalStateException("FLOWCUT_REQUIRE_SERVICES=1 and " + missing);
             }
@@ -61,7 +61,13 @@ public final class ProgramProcess implements AutoCloseable {
     /** Starts the last release. */
     public static ProgramProcess released(
             Path logs, String name, Map<String, String> environment, List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(release()));
+        return released("FLOWCUT_RELEASE", logs, name, environment, arguments);
+    }
+
+    /** Starts the release whose launcher an environment variable names. */
+    public static ProgramProcess released(
+            String variable, Path logs, String name, Map<String, String> environment, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(release(variable)));
         command.addAll(arguments);
         Map<String, String> quick = new HashMap<>(environment);
         quick.put(

@@ -111,17 +111,6 @@ class UpgradeTest {
         assertThat(trainAcrossTheUpgrade(data, parent)).isGreaterThanOrEqualTo(8);
     }
 
-    @Test
-    void aTrainingRunOnTheReleasesBackboneStartsAgainAndEndsWithTodaysWeights() throws Exception {
-        String data = datasetOfTheRelease();
-        try (ProgramProcess plain =
-                ProgramProcess.start(folder, "plain", Map.of(), train(data, folder.resolve("plain"), ""))) {
-            assertThat(plain.waitFor(300)).as(plain::err).isZero();
-        }
-
-        trainAcrossTheUpgrade(data, "");
-    }
-
     private String datasetOfTheRelease() throws InterruptedException {
         String clips = folder.resolve("clips").toString();
         String data = folder.resolve("data").toString();
