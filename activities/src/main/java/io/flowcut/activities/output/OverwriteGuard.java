@@ -118,7 +118,10 @@ public record OverwriteGuard(FileSystem files, Location folder, boolean replace)
                     .filter(one ->
                             one != null && (one.state().isEmpty() || one.state().equals(state(file))))
                     .findFirst();
-            record.ifPresent(any -> earlier.add(path));
+            // A reservation says nothing about who wrote a file, so only the record of that very file counts here.
+            if (recorded.containsKey(path) && recorded.get(path).state().equals(state(file))) {
+                earlier.add(path);
+            }
             if (!replace && !record.map(Written::result).equals(Optional.of(resultOf(path, results)))) {
                 refuseFile(file);
             }

@@ -71,6 +71,18 @@ class OverwriteGuardTest {
     }
 
     @Test
+    void theReservationOfAStoppedExportDoesNotMakeTheUsersFilesItsOwn() {
+        Location out = Location.of(folder);
+        OverwriteGuard guard = new OverwriteGuard(DiskFiles.FAST, out, true);
+        write(DiskFiles.FAST, out.resolve("videos/cam.mp4"), "a recording");
+        guard.reserve("export", List.of(""), false);
+
+        Set<String> removable = guard.write(Map.of("", "export"), Set.of(), earlier -> earlier);
+
+        assertThat(removable).isEmpty();
+    }
+
+    @Test
     void aWriterThatFailsLeavesNoFolderAndNoReservation() {
         Path out = folder.resolve("out");
         OverwriteGuard guard = new OverwriteGuard(DiskFiles.FAST, Location.of(out), false);
