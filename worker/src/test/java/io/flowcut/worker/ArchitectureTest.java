@@ -30,6 +30,8 @@ import io.flowcut.activities.base.step.Failures;
 import io.flowcut.activities.base.step.FrameMethod;
 import io.flowcut.activities.base.step.ReadAhead;
 import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.output.RecordedFiles;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.propose.Proposers;
 import io.flowcut.activities.propose.api.Proposer;
@@ -47,7 +49,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The modules and the directions of their dependencies, as docs/architecture.md describes them. */
 @AnalyzeClasses(
@@ -190,6 +194,66 @@ class ArchitectureTest {
             Path sources = Path.of("..", name.split("\\.")[2], "src/main/java", name.replace('.', '/'));
             assertThat(sources.resolve("package-info.java")).exists();
         });
+    }
+
+    /** Users keep files in the folders that FlowCut writes to, and only {@link RecordedFiles} may remove or move a file there. The others work in FlowCut's own places. */
+    @ArchTest
+    static void fewClassesDeleteOrMoveFiles(JavaClasses classes) {
+        Set<String> allowed = Set.of(
+                "RecordedFiles",
+                // The file systems themselves.
+                "AnyFiles",
+                "DiskFiles",
+                "FileSystem",
+                "S3Files",
+                // The artifact store, the scratch folder and temporary files.
+                "AccessCheck",
+                "ArtifactStore",
+                "Garbage",
+                "Scratch",
+                "SpillFile",
+                "WorkFolder",
+                // The caches of models and libraries.
+                "BlobDownload",
+                "CacheFolders",
+                "Detr",
+                "Graph",
+                "HubCache",
+                "ModelAdder",
+                "OnnxRuntimeLibraries",
+                "PyTorchLibraries",
+                "PythonFiles",
+                "TokenizerLibrary",
+                "UserCache",
+                // What is staged in .flowcut.
+                "DraftFolder",
+                "JobOutputBuilder",
+                "MaskStaging",
+                "OutputWriter",
+                "StagedChanges",
+                "Staging",
+                // The other files in .flowcut.
+                "Commit",
+                "Journal",
+                "Outbox",
+                "OutputOutbox",
+                "OutputOwnership",
+                "Propagations",
+                "RunUpdater",
+                // Corrections that were taken from another output, and that it compares with its copies of them.
+                "CorrectionFolder");
+
+        Set<String> found = classes.stream()
+                .filter(type -> type.getCodeUnitAccessesFromSelf().stream()
+                        .anyMatch(call -> call.getName().matches("delete.*|move|renameTo|forceDelete|cleanDirectory")
+                                && (call.getTargetOwner().isAssignableTo(FileSystem.class)
+                                        || call.getTargetOwner()
+                                                .getSimpleName()
+                                                .matches("File|Files|MoreFiles|FileUtils|PathUtils"))))
+                .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
+                .collect(Collectors.toSet());
+
+        assertThat(found).containsExactlyInAnyOrderElementsOf(allowed);
     }
 
     /** Nothing above it knows whether files lie on a disk or in S3. */

@@ -47,7 +47,7 @@ import java.util.stream.Collectors;
 /**
  * Writes selections as a dataset: train.json and val.json (YouTube-VIS, a segment each "video"), videos.jsonl (the
  * videos with their place and side of the split), statistics.json, dataset.json (digest, schema, configuration) and
- * README.md, its card. Segments are streamed; of each video one entry is held. Earlier files stay until all are written.
+ * README.md, its card. Segments are streamed; of each video one entry is held.
  * A dataset of confirmed pseudo-labels also gets their evidence, and an image of samples.
  */
 record TrainingDataset(Storage storage) {
@@ -135,7 +135,7 @@ record TrainingDataset(Storage storage) {
         }
 
         EvidenceWriter evidence = new EvidenceWriter();
-        output.tidy("");
+
         MessageDigest content = Sha256.begin();
         try (FileSystem.Draft trainFile = output.stage("train.json");
                 FileSystem.Draft valFile = output.stage("val.json");
@@ -153,13 +153,8 @@ record TrainingDataset(Storage storage) {
                 val.writeVideos(reviews, Map.of(), out);
             }
             evidence.write(videos, segments, new DigestOutputStream(evidenceFile.stream(), content), progress);
-            // It goes first and comes last: what lies beside it belongs to it.
-            output.delete(DESCRIPTION);
             List.of(trainFile, valFile, list).forEach(FileSystem.Draft::commit);
-            if (evidence.isEmpty()) {
-                output.delete(VideoEvidence.FILE);
-                output.delete(OutputNames.PSEUDO_LABELS);
-            } else {
+            if (!evidence.isEmpty()) {
                 evidenceFile.commit();
                 output.write(OutputNames.PSEUDO_LABELS, evidence.sheet().png(storage));
                 warnings.addAll(evidence.sheet().warnings());

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.output.DatasetFolder;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ public record VideoEvidence(
         List<Frame> frames,
         @JsonProperty("held_back") List<Window> heldBack) {
 
-    public static final String FILE = "evidence.jsonl";
+    public static final String FILE = DatasetFolder.EVIDENCE;
 
     public static final VideoEvidence NONE = new VideoEvidence("", Counts.NONE, List.of(), List.of());
 

@@ -235,6 +235,11 @@ public final class OutputSnapshot {
         run.ifPresent(one -> forEachIn(store, one.found(), video -> action.accept(asKept(video))));
     }
 
+    /** Hands over the videos as the labels show them, with their corrections, as far as the store has their outcomes. */
+    public void forEachPublished(Consumer<VideoResult> action) {
+        run.ifPresent(one -> forEachIn(store, one.corrected(), action));
+    }
+
     /** A store that has lost outcomes is no fault here: the callers then do without a short cut. */
     static void forEachIn(ArtifactStore store, ArtifactRef outcomes, Consumer<VideoResult> action) {
         try {

@@ -25,6 +25,8 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -105,12 +107,13 @@ public record JobOutputBuilder(
                         progress);
         Optional<List<String>> removedMasks = Optional.empty();
         if (hasLeftovers) {
-            staged.removeEarlierLabels();
+            Set<String> unused = new TreeSet<>(staged.parts());
+            staged.manifest().parts().forEach(part -> unused.remove(part.path()));
+            files.delete(unused.stream().map(place::resolve).toList());
             staged.tidy();
         } else if (!packed) {
             removedMasks = new MaskStaging(store, names, files, request.output())
                     .complete(assembled.result(), checked, base, progress);
-            staged.remove();
         }
         if (removedMasks.isPresent()
                 || merged.keepsVideos()

@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
-import java.util.function.ToIntFunction;
 
 /**
  * The masks of a video as one palette PNG a labelled frame, {@code masks/VIDEO/FRAME.png}: the index of a pixel is the id of
@@ -109,15 +108,5 @@ public record MaskExport(ArtifactStore store, FrameNames names) {
                 2L * video.width() * video.height(),
                 masks -> files.put(masks, PalettePng.encode(layers.paintCopy(masks))));
         return new LinkedHashMap<>(Maps.transformValues(batch, masks -> Objects.requireNonNull(files.get(masks))));
-    }
-
-    /** Deletes what lies among the masks of a video and is none of them, such as the last frames of a longer video of its id. */
-    void deleteOthers(VideoInfo video, OutputFolder output) {
-        ToIntFunction<String> frames = FrameNames.index(names.of(video));
-        output.keepOnly(
-                OutputNames.MASKS + "/" + video.source().videoId(),
-                file -> file.endsWith(".png")
-                        && video.labelled()
-                                .contains(frames.applyAsInt(file.substring(0, file.length() - ".png".length()))));
     }
 }

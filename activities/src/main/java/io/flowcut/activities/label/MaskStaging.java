@@ -3,19 +3,21 @@ package io.flowcut.activities.label;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Sets;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CheckedTracks;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.OutputManifest;
+import io.flowcut.activities.output.RecordedFiles;
 import io.flowcut.activities.output.StagingFolder;
-import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.dataset.DatasetResult;
@@ -24,6 +26,7 @@ import io.flowcut.workflows.video.VideoResult;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -55,8 +58,32 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
     void export(VideoResult video, MatchingConfig matching, StepProgress progress) {
         if (!wasFoundEarlier(video)) {
             VideoResult corrected = CheckedTracks.applyQuickly(files, output, video, matching, store);
-            new MaskExport(store, names).process(corrected, new OutputFolder(files, target()), progress);
+            write(corrected, progress);
         }
+    }
+
+    private void write(VideoResult video, StepProgress progress) {
+        MaskExport export = new MaskExport(store, names);
+        if (StagingFolder.isOne(target())) {
+            export.process(video, new OutputFolder(files, target()), progress);
+            return;
+        }
+        // PNGs that go straight to their place are drawn on this machine first, since their records come before them.
+        try (WorkFolder work = new WorkFolder()) {
+            export.process(video, OutputFolder.of(work.path()), progress);
+            Location drawn = Location.of(work.path());
+            Map<String, FileSystem.Entry> next = RecordedFiles.stagedIn(files, drawn, drawn);
+            RecordedFiles images = inPlace(video.videoId(), progress.tally("masks stored"));
+            images.expect(next, path -> "in place");
+            images.put(next.keySet());
+            images.vacate(Sets.difference(images.paths(), next.keySet()));
+            images.finish();
+        }
+    }
+
+    private RecordedFiles inPlace(String video, StepProgress counted) {
+        return RecordedFiles.ofLabels(
+                files, Location.of(target()), OutputNames.MASKS + "/" + video, () -> counted.finished(0));
     }
 
     private boolean wasFoundEarlier(VideoResult video) {
@@ -76,8 +103,6 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
      */
     Optional<List<String>> complete(
             DatasetResult result, CheckedTracks checked, OutputSnapshot earlier, StepProgress progress) {
-        OutputFolder folder = new OutputFolder(files, target());
-        MaskExport export = new MaskExport(store, names);
         WrittenMasks written = new WrittenMasks(files, Location.of(target()), progress);
         Predicate<VideoResult> stays = unchanged(earlier, progress);
         Set<String> others = new HashSet<>(written.videos());
@@ -97,20 +122,14 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
                 // What is staged of a kept video shows tracks that were not taken.
                 boolean whole = written.count(info) == info.labelled().count()
                         && video.kept().isEmpty();
-                if (!whole || (checked.has(info) && !checked.wereFoundQuickly(info, written.oldest(info)))) {
-                    export.process(video, folder, progress);
+                if (!whole && staged && StagingFolder.isOne(target())) {
+                    deleteMasks(video.videoId());
                 }
-                if (!whole && staged) {
-                    export.deleteOthers(info, folder);
+                if (!whole || (checked.has(info) && !checked.wereFoundQuickly(info, written.oldest(info)))) {
+                    write(video, progress);
                 }
             }
             compared.finished(0);
-        }
-        if (!others.isEmpty() && !StagingFolder.isOne(target())) {
-            // The folder may hold masks of the user's own.
-            others.retainAll(KnownVideos.read(files, published())
-                    .orElseGet(KnownVideos::new)
-                    .ids());
         }
         others.forEach(this::deleteMasks);
         return anyStays ? Optional.of(List.copyOf(removed)) : Optional.empty();
@@ -129,6 +148,12 @@ record MaskStaging(ArtifactStore store, FrameNames names, FileSystem files, Stri
     }
 
     private void deleteMasks(String video) {
-        files.deleteAll(Location.of(target()).resolve(OutputNames.MASKS).resolve(video));
+        if (StagingFolder.isOne(target())) {
+            files.deleteAll(Location.of(target()).resolve(OutputNames.MASKS).resolve(video));
+        } else {
+            RecordedFiles images = inPlace(video, StepProgress.UNSHOWN);
+            images.vacate(images.paths());
+            images.finish();
+        }
     }
 }

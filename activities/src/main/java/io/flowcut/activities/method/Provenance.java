@@ -96,6 +96,15 @@ public final class Provenance {
         return finders.contains(FeaturesConfig.DAVIS) ? Optional.of(DAVIS_TERMS) : Optional.empty();
     }
 
+    /** Whether the objects are found in the same way. Other settings, weights or mask networks only tune a method. */
+    public boolean isSameMethod(Provenance other) {
+        return method().equals(other.method());
+    }
+
+    private Optional<List<Object>> method() {
+        return proposers().stream().findFirst().map(strongest -> List.of(strongest.source(), strongest.finds()));
+    }
+
     public boolean isGroundTruth() {
         return finders.equals(GROUND_TRUTH.finders);
     }

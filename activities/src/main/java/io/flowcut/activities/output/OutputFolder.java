@@ -4,7 +4,6 @@ import io.flowcut.activities.base.storage.Content;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OwnOutputs;
 import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -12,14 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * The folder that a run's results go to. Paths are relative, with {@code /} between their parts; a part that could lead out
@@ -28,48 +23,28 @@ import java.util.function.Predicate;
 public final class OutputFolder {
     private final FileSystem files;
     private final Location root;
-    /** Whether what is written is remembered as an export. */
-    private final boolean exports;
-    /** What is remembered already: an export may have a hundred thousand files in one folder. */
-    private final Set<String> remembered = ConcurrentHashMap.newKeySet();
 
-    private Consumer<String> touched = path -> {};
+    private Consumer<String> written = path -> {};
 
     /** @param uri a path, a {@code file:} URI or {@code s3://bucket/prefix} */
     public OutputFolder(FileSystem files, String uri) {
-        this(files, Location.of(uri), /* exports= */ false);
+        this(files, Location.of(uri));
     }
 
-    private OutputFolder(FileSystem files, Location root, boolean exports) {
+    OutputFolder(FileSystem files, Location root) {
         this.files = files;
         this.root = root;
-        this.exports = exports;
     }
 
     /** A folder of this machine. */
     public static OutputFolder of(Path folder) {
-        return new OutputFolder(DiskFiles.FAST, Location.of(folder), /* exports= */ false);
+        return new OutputFolder(DiskFiles.FAST, Location.of(folder));
     }
 
-    /** A folder of this machine for exports. It may be one that is labelled; they are not labelled with it. */
-    public static OutputFolder ofExports(Path folder) {
-        return ofExports(DiskFiles.FAST, Location.of(folder));
-    }
-
-    /** The same on a disk or in S3. */
-    public static OutputFolder ofExports(FileSystem files, Location folder) {
-        return new OutputFolder(files, folder, /* exports= */ true);
-    }
-
-    /** Tells a listener, on any thread, the path of each file that is written or asked for from now on. */
-    public OutputFolder telling(Consumer<String> listener) {
-        touched = listener;
+    /** Tells a listener, on any thread, the path of each file that is written at once from now on. */
+    OutputFolder telling(Consumer<String> listener) {
+        written = listener;
         return this;
-    }
-
-    /** The folder of an exported file. */
-    public static OutputFolder around(Path file) {
-        return ofExports(file.toAbsolutePath().normalize().resolveSibling(""));
     }
 
     /** Writes a small file at once; one on a disk that has this content already is left alone. */
@@ -78,6 +53,7 @@ public final class OutputFolder {
         if (file.path().filter(there -> holds(there, content)).isEmpty()) {
             files.write(file, out -> out.write(content));
         }
+        written.accept(path);
     }
 
     /** Writes small files by their paths, many at a time in S3. */
@@ -92,6 +68,7 @@ public final class OutputFolder {
     /** Writes a file, which appears when it is whole. */
     public void write(String path, Content content) {
         files.write(resolve(path), content);
+        written.accept(path);
     }
 
     private static boolean holds(Path file, byte[] content) {
@@ -105,35 +82,19 @@ public final class OutputFolder {
         }
     }
 
-    public boolean has(String path) {
-        return files.stat(resolve(path)).isPresent();
+    /** The paths of all its files. */
+    public Set<String> paths() {
+        return RecordedFiles.stagedIn(files, root, root).keySet();
     }
 
-    /** Copies a file of this machine. */
-    public void copy(Path from, String path) {
-        files.copy(Location.of(from), resolve(path));
+    public void copy(Location from, String path) {
+        files.copy(from, resolve(path));
+        written.accept(path);
     }
 
     /** Begins a file that stays invisible until it is committed. */
     public FileSystem.Draft stage(String path) {
         return files.create(resolve(path));
-    }
-
-    /** Deletes a file that may be there. */
-    public void delete(String path) {
-        files.delete(resolve(path));
-    }
-
-    /** Deletes the files below a folder, but for those of some names. */
-    public void keepOnly(String folder, Predicate<String> names) {
-        Location place = resolve(folder);
-        List<Location> others = new ArrayList<>();
-        files.walk(place, file -> {
-            if (!names.test(file.location().in(place))) {
-                others.add(file.location());
-            }
-        });
-        files.delete(others);
     }
 
     /**
@@ -146,10 +107,6 @@ public final class OutputFolder {
     }
 
     private Location resolve(String path) {
-        touched.accept(path);
-        if (exports && remembered.add(path.replaceFirst("/.*", "/"))) {
-            OwnOutputs.exported(files, root, path);
-        }
         try {
             Location target = root;
             for (String part : path.split("/", -1)) {

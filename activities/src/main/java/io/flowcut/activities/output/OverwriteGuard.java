@@ -1,20 +1,16 @@
 package io.flowcut.activities.output;
 
-import com.fasterxml.jackson.core.type.TypeReference;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.flowcut.activities.base.storage.FileSystem;
-import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.error.FlowCutException;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,30 +18,24 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.commons.lang3.StringUtils;
 
 /**
- * Decides for every command and workflow whether it may write to a folder, on a disk or in S3. Unless the user has asked to replace what is there, nothing may remove labels,
- * or write over a file that FlowCut did not write for the same result. A refusal is a {@link FlowCutException} of type Config that names the option.
+ * Refuses, before any work, what would remove labels or write over a file that FlowCut did not write for the same result, and writes results so that they
+ * appear only when they are whole. {@link RecordedFiles} decides about each file. A refusal is a {@link FlowCutException} of type Config that names the option.
  *
- * <p>{@link OutputNames#WRITTEN} records which result each file belongs to. A <em>result</em> is any text that is equal for two runs of the same command. A <em>path</em> is relative
- * to the folder, and stands for a file or for all files below a folder. The empty path stands for the whole folder. Hidden files are ignored.
+ * <p>A <em>result</em> is any text that is equal for two runs of the same command. A <em>place</em> is a path in the folder at which a result has a file or a folder, and
+ * is empty for the whole folder. Places only say where to look, and make no file FlowCut's own. Hidden files are ignored.
  *
  * @param replace whether the user has given {@code --replace}
  */
 public record OverwriteGuard(FileSystem files, Location folder, boolean replace) {
-    private static final Logger LOG = LoggerFactory.getLogger(OverwriteGuard.class);
-
-    /**
-     * @param result the digest of the result
-     * @param state the size and the modification time of a file; empty for a path that is reserved, whose files may be in any state
-     */
-    private record Written(String result, String state) {}
-
     /** @param loss describes the labels that would be lost, if there are any. It is not called if they may be replaced */
     public void requireKept(Supplier<Optional<String>> loss) {
         if (!replace) {
@@ -60,102 +50,159 @@ public record OverwriteGuard(FileSystem files, Location folder, boolean replace)
         return Collections.disjoint(present, names);
     }
 
-    /** Refuses if there is any file at these paths. */
-    public void requireAbsent(Collection<String> paths) {
+    /** Refuses if there is any file at these places. */
+    public void requireAbsent(Collection<String> places) {
         if (!replace) {
-            forEachFile(paths, (path, file) -> refuseFile(file));
+            forEachFile(places, (path, file) -> refuseFile(file));
         }
     }
 
     /**
-     * Refuses unless all files at these paths belong to the result, and then reserves the paths, so that an interrupted command can run again.
+     * Refuses if there are edited files at these places, or those of another result. Files that a user has added to a folder of the result, such as a
+     * trainer's, are not in its way.
      *
-     * @param own whether the caller knows from the content of the files that they belong to the result
+     * @param results the result of each place
      */
-    public void reserve(String result, Collection<String> paths, boolean own) {
-        new OverwriteGuard(files, folder, replace || own).reserve(Maps.toMap(paths, path -> result));
-    }
-
-    /**
-     * Reserves paths while they are written, and then records the state of the files, so that a later change by the user protects them.
-     *
-     * @param results the result of each path
-     * @param touched the paths of the files that the writer has written, once it has ended
-     * @param writer is given the paths of the files that FlowCut wrote there before, and that nobody has changed since
-     */
-    public <T> T write(Map<String, String> results, Set<String> touched, Function<Set<String>, T> writer) {
-        boolean existed = folder.path().filter(Files::exists).isPresent();
-        Set<String> earlier = reserve(results);
-        T value;
-        try {
-            value = writer.apply(earlier);
-        } catch (RuntimeException e) {
-            try {
-                release(results, touched);
-                if (!existed) {
-                    folder.path().map(Path::toFile).ifPresent(File::delete);
-                }
-            } catch (FlowCutException second) {
-                e.addSuppressed(second);
-            }
-            throw e;
-        }
-        release(results, touched);
-        return value;
-    }
-
-    /** Refuses what {@link #write} would refuse, and changes nothing. */
     public void requireOwn(Map<String, String> results) {
-        requireOwn(results, read());
-    }
-
-    /** Returns the files at these paths that FlowCut wrote for any result, and that nobody has changed since. */
-    private Set<String> requireOwn(Map<String, String> results, Map<String, Written> recorded) {
-        Set<String> earlier = new HashSet<>();
+        if (replace) {
+            return;
+        }
+        RecordedFiles recorded = RecordedFiles.in(files, folder);
+        Set<String> known = recorded.paths();
+        Map<String, FileSystem.Entry> added = new TreeMap<>();
         forEachFile(results.keySet(), (path, file) -> {
-            Optional<Written> record = selfAndParents(path)
-                    .map(recorded::get)
-                    .filter(one ->
-                            one != null && (one.state().isEmpty() || one.state().equals(state(file))))
-                    .findFirst();
-            // A reservation says nothing about who wrote a file, so only the record of that very file counts here.
-            if (recorded.containsKey(path) && recorded.get(path).state().equals(state(file))) {
-                earlier.add(path);
-            }
-            if (!replace && !record.map(Written::result).equals(Optional.of(resultOf(path, results)))) {
+            if (!known.contains(path) && !results.containsKey(path)) {
+                added.putIfAbsent(placeOf(path, results), file);
+            } else if (!recorded.resultOf(path, file).equals(Optional.of(resultOf(path, results)))) {
                 refuseFile(file);
             }
         });
-        return earlier;
+        known.stream()
+                .filter(path -> isAt(path, results) && recorded.isMeantFor(path, resultOf(path, results)))
+                .forEach(path -> added.remove(placeOf(path, results)));
+        added.values().forEach(OverwriteGuard::refuseFile);
     }
 
-    private Set<String> reserve(Map<String, String> results) {
-        Map<String, Written> recorded = read();
-        Set<String> earlier = requireOwn(results, recorded);
-        Map<String, Written> reserved = new TreeMap<>(recorded);
-        results.keySet().forEach(path -> reserved.put(path, new Written(resultOf(path, results), "")));
-        if (!reserved.equals(recorded)) {
-            store(reserved);
-        }
-        return earlier;
+    /** Like {@link #write(Map, Predicate, Function)}, for a result whose files FlowCut can always write again. */
+    public <T> T write(Map<String, String> results, Function<OutputFolder, T> writer) {
+        return write(results, path -> false, writer);
     }
 
-    private void release(Map<String, String> results, Set<String> touched) {
-        Map<String, Written> now = new TreeMap<>();
-        Set<String> present = new HashSet<>();
-        forEachFile(results.keySet(), (path, file) -> {
-            present.add(path);
-            if (selfAndParents(path).anyMatch(touched::contains)) {
-                now.put(path, new Written(resultOf(path, results), state(file)));
+    /**
+     * Writes the result of a command, unless it is refused, and removes FlowCut's own files that would pass for a part of it.
+     *
+     * @param results the result of each place
+     * @param irreplaceable tells the outdated files that are set aside instead of being deleted
+     */
+    public <T> T write(Map<String, String> results, Predicate<String> irreplaceable, Function<OutputFolder, T> writer) {
+        requireOwn(results);
+        try (DraftFolder draft = new DraftFolder(files, folder)) {
+            T value = writer.apply(draft.output());
+            Map<String, FileSystem.Entry> staged = draft.content();
+            RecordedFiles recorded = RecordedFiles.in(files, folder);
+            List<String> outdated = outdated(results, staged.keySet(), recorded);
+            if (!replace) {
+                requireStillOwn(results, staged, outdated, recorded);
             }
+            recorded.expect(staged, path -> resultOf(path, results));
+            recorded.keepAside(outdated.stream().filter(irreplaceable).toList());
+            recorded.remove(outdated);
+            if (replace) {
+                recorded.overwrite(staged.keySet());
+            } else {
+                recorded.put(staged.keySet());
+            }
+            recorded.finish();
+            requireUnmixed(results, staged.keySet(), recorded);
+            return value;
+        }
+    }
+
+    /** The user or another command may have written files while the result was made. */
+    private static void requireStillOwn(
+            Map<String, String> results,
+            Map<String, FileSystem.Entry> staged,
+            List<String> outdated,
+            RecordedFiles recorded) {
+        for (String path : Iterables.concat(staged.keySet(), outdated)) {
+            recorded.find(path)
+                    .filter(file -> recorded.resultOf(path, file)
+                            .map(result -> !result.equals(resultOf(path, results)))
+                            .orElseGet(() -> staged.containsKey(path) && !recorded.areAlike(file, staged.get(path))))
+                    .ifPresent(OverwriteGuard::refuseFile);
+        }
+    }
+
+    /** Two runs of one command write the same files, and may overlap. Of two with other options, at least the one that ends last notices the other. */
+    private void requireUnmixed(Map<String, String> results, Set<String> written, RecordedFiles own) {
+        RecordedFiles now = RecordedFiles.in(files, folder);
+        if (!own.areInPlace(written) || !outdated(results, written, now).isEmpty()) {
+            throw FlowCutException.storage(
+                    folder, "its files were changed while this command wrote them; run it again", null);
+        }
+    }
+
+    /**
+     * Writes the result of a job. The job was refused or admitted when it was opened, so files that have come into its way since are set aside.
+     *
+     * @param places where the result has files. FlowCut's own files there are removed unless they are written again
+     * @param last the file that describes the others. It is removed first and arrives last. Empty if there is none
+     */
+    public static <T> T publish(
+            FileSystem files,
+            Location folder,
+            String result,
+            Collection<String> places,
+            String last,
+            Function<OutputFolder, T> writer) {
+        try (DraftFolder draft = new DraftFolder(files, folder)) {
+            T value = writer.apply(draft.output());
+            Map<String, FileSystem.Entry> staged = draft.content();
+            RecordedFiles recorded = RecordedFiles.in(files, folder);
+            List<String> outdated = outdated(Maps.toMap(places, place -> result), staged.keySet(), recorded);
+            recorded.expect(staged, path -> digest(result));
+            if (staged.containsKey(last)) {
+                recorded.vacate(List.of(last));
+            }
+            recorded.vacate(outdated);
+            recorded.put(Sets.difference(staged.keySet(), Set.of(last)));
+            recorded.put(List.of(last));
+            recorded.finish();
+            return value;
+        }
+    }
+
+    /** Like {@link #publish}, for files of which none describes the others. Without places, it only adds and replaces files. */
+    public static void update(
+            FileSystem files,
+            Location folder,
+            String result,
+            Collection<String> places,
+            Consumer<OutputFolder> writer) {
+        publish(files, folder, result, places, "", draft -> {
+            writer.accept(draft);
+            return draft;
         });
-        // It is read again, since another command may have written other files of the folder meanwhile.
-        Map<String, Written> recorded = read();
-        recorded.entrySet()
-                .removeIf(one -> selfAndParents(one.getKey()).anyMatch(results::containsKey)
-                        && (one.getValue().state().isEmpty() || !present.contains(one.getKey())));
-        recorded.putAll(now);
-        store(recorded);
+    }
+
+    /** How the records of files name a result. */
+    public static String digest(String result) {
+        return Sha256.of(result).substring(0, 16);
+    }
+
+    /** The recorded files at the places of a result that it no longer has. In a folder that results share, those of others count only among its own files. */
+    private static List<String> outdated(Map<String, String> results, Set<String> written, RecordedFiles recorded) {
+        Set<String> tops = written.stream().map(OverwriteGuard::top).collect(Collectors.toSet());
+        return recorded.paths().stream()
+                .filter(path -> !written.contains(path) && isAt(path, results))
+                .filter(path -> !placeOf(path, results).isEmpty()
+                        || tops.contains(top(path))
+                        || recorded.isMeantFor(path, resultOf(path, results)))
+                .toList();
+    }
+
+    private static String top(String path) {
+        return StringUtils.substringBefore(path, '/');
     }
 
     private static void refuseFile(FileSystem.Entry file) {
@@ -167,17 +214,16 @@ public record OverwriteGuard(FileSystem files, Location folder, boolean replace)
                 place + ": " + cause + "; choose another output, or give --replace (in a request, \"replace\": true)");
     }
 
-    private static String resultOf(String path, Map<String, String> results) {
-        String result = selfAndParents(path)
-                .map(results::get)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElseThrow();
-        return Sha256.of(result).substring(0, 16);
+    private static boolean isAt(String path, Map<String, String> results) {
+        return selfAndParents(path).anyMatch(results::containsKey);
     }
 
-    private static String state(FileSystem.Entry file) {
-        return file.size() + " " + file.modified().toEpochMilli();
+    private static String placeOf(String path, Map<String, String> results) {
+        return selfAndParents(path).filter(results::containsKey).findFirst().orElseThrow();
+    }
+
+    private static String resultOf(String path, Map<String, String> results) {
+        return digest(Objects.requireNonNull(results.get(placeOf(path, results))));
     }
 
     /** For {@code a/b}, these are {@code a/b}, {@code a} and the empty path. */
@@ -212,29 +258,5 @@ public record OverwriteGuard(FileSystem files, Location folder, boolean replace)
                 action.accept(path, entry);
             }
         });
-    }
-
-    private Map<String, Written> read() {
-        Location file = folder.resolve(OutputNames.WRITTEN);
-        Optional<byte[]> content = files.read(file);
-        try {
-            if (content.isPresent()) {
-                return Json.COMPACT.readValue(content.get(), new TypeReference<TreeMap<String, Written>>() {});
-            }
-        } catch (IOException e) {
-            LOG.warn("{} is damaged, so the files that it lists count as the user's own", file);
-        }
-        return new TreeMap<>();
-    }
-
-    private void store(Map<String, Written> records) {
-        Location file = folder.resolve(OutputNames.WRITTEN);
-        if (records.isEmpty()) {
-            files.delete(file);
-            // This succeeds only if the folder is empty.
-            file.parent().path().map(Path::toFile).ifPresent(File::delete);
-        } else {
-            files.write(file, out -> out.write(Json.bytes(records)));
-        }
     }
 }

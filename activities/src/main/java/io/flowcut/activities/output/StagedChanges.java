@@ -12,7 +12,8 @@ import java.util.Optional;
  * so that they are never taken for complete labels.
  *
  * @param base the digest of the published labels that they build on; empty where no run.json has told it
- * @param removedMasks the videos whose published masks are to go; empty where the staged masks replace all published ones
+ * @param removedMasks the videos whose published masks are to go; empty where the staged masks replace all published ones. Only a worker of release 0.9.0 reads it, when it
+ *     publishes these labels during an upgrade
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record StagedChanges(String base, Optional<List<String>> removedMasks) {
@@ -27,9 +28,5 @@ public record StagedChanges(String base, Optional<List<String>> removedMasks) {
     public void stage(FileSystem files, Location staging, String labelFile) {
         files.write(folder(staging).resolve(FILE), out -> out.write(Json.line(this)));
         files.move(staging.resolve(labelFile), folder(staging).resolve(labelFile));
-    }
-
-    public static Optional<StagedChanges> find(FileSystem files, Location staging) {
-        return files.read(folder(staging).resolve(FILE)).map(content -> Json.own(content, StagedChanges.class));
     }
 }

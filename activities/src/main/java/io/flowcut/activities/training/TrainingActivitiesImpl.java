@@ -7,7 +7,6 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.base.storage.WorkFolder;
-import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.training.run.DatasetReader;
 import io.flowcut.activities.training.run.LegTrainer;
 import io.flowcut.activities.training.run.LegTrainer.LegLength;
@@ -115,7 +114,6 @@ public record TrainingActivitiesImpl(
 
     @Override
     public String publishModel(PublishRequest request) {
-        return ActivityBoundary.call(
-                progress -> new ModelPublisher(store).publish(request, new OutputFolder(outputs, request.output())));
+        return ActivityBoundary.call(progress -> new ModelPublisher(store).publish(request, outputs));
     }
 }

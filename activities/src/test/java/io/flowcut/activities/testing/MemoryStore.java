@@ -114,11 +114,6 @@ public final class MemoryStore extends ArtifactStore {
         }
 
         @Override
-        public void replaceFolder(Location from, Location to, Moves moves) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
         public void delete(Collection<Location> files) {
             files.forEach(contents::remove);
         }

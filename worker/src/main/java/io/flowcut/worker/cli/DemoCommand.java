@@ -90,7 +90,7 @@ final class DemoCommand extends BaseCommand {
         boolean again = holdsOnlyDemo();
         OverwriteGuard guard = new OverwriteGuard(DiskFiles.FAST, Location.of(out), replace.wanted || again);
         guard.requireAbsent(LabelsAtRisk.FILES);
-        guard.reserve("demo", List.of(CLIP), /* own= */ false);
+        folder.requireFree(guard.replace());
         folder.write(clip);
         LabelJob job = new LabelJob(List.of(folder.frames().toString()), "demo-" + seed).replacing(guard.replace());
         LabelJob.Labelled finished = run(job, loaded, out.toString(), EmbeddedService::new, output);
@@ -140,7 +140,8 @@ final class DemoCommand extends BaseCommand {
                     .next();
             Planner.of(settings.pipeline(), networks)
                     .illustrate(video.info(), networks, storage)
-                    .ifPresent(png -> HtmlReport.addStages(out.resolve(OutputNames.REPORT), png));
+                    .ifPresent(png -> new Output(settings, out.toString(), storage)
+                            .changeReport(page -> HtmlReport.withStages(page, png)));
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.LOST_ARTIFACT);
             note(

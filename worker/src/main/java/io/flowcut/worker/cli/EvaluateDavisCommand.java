@@ -105,7 +105,8 @@ final class EvaluateDavisCommand extends BaseCommand {
         boolean fitsPalette = maxProposals >= 1 && maxProposals <= 254;
         require(fitsPalette, "--max-proposals: " + maxProposals + " is not allowed; allowed: 1 to 254");
         try (Predictions predictions = new Predictions()) {
-            output.evaluate(() -> output.writing(sheet, () -> evaluate(predictions)));
+            sheet.ifPresent(output::requireFree);
+            output.evaluate(() -> evaluate(predictions));
             predictions.pairing().notes().forEach(this::note);
         }
     }
@@ -116,7 +117,7 @@ final class EvaluateDavisCommand extends BaseCommand {
             SingleObjectScores scores =
                     new SingleObjectScores(clips, predictions.masks(found, clips), predictions.pairing());
             scores.print(terminal());
-            sheet.ifPresent(scores::drawWorstFrames);
+            sheet.ifPresent(file -> output.write(file, scores.worstFrames()));
             output.write(scores.json(), terminal());
             track("davis2016", truth, found, scores.metrics());
             return;

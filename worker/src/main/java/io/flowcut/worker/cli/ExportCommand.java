@@ -28,6 +28,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -246,11 +247,15 @@ final class ExportCommand extends BaseCommand {
             }
         });
         opened.leaveOutDoubtfulBackground(format, target, this::note);
+        Set<String> expired = new HashSet<>();
         if (run.isPresent() && format.hasImages(target)) {
-            export.images().with(images -> leaveOut(images.missing(), dataset));
+            export.images().with(images -> {
+                expired.addAll(leaveOutExpired(images, dataset));
+                return expired.size();
+            });
         }
         opened.checkSearchedClasses(format, source, target, this::note);
-        write(export);
+        write(export, expired);
         if (format == ExportFormat.cvat) {
             run.ifPresent(one -> CvatHistory.recordExport(files, folder, one, dataset, dataset.videos(), this::note));
         }
@@ -276,14 +281,15 @@ final class ExportCommand extends BaseCommand {
                 .orElse(true);
     }
 
-    /** Returns how many they are. */
-    private int leaveOut(Set<String> missing, DatasetPart dataset) {
+    /** Returns the videos that it has left out. */
+    private Set<String> leaveOutExpired(DatasetImages images, DatasetPart dataset) {
+        Set<String> missing = images.missing();
         if (!missing.isEmpty()) {
             note("this format needs frames, so it leaves out the videos that are gone or have changed: "
                     + String.join(", ", missing));
             dataset.dropVideos(missing);
         }
-        return missing.size();
+        return missing;
     }
 
     private void exportAssembled(Location folder, Optional<String> side, Location target, AnyFiles files, Path work) {
@@ -291,14 +297,16 @@ final class ExportCommand extends BaseCommand {
             AssembledLabels labels = new AssembledLabels(folder.toString(), side, storage);
             DatasetPart dataset = new DatasetPart(labels, Map.of());
             narrow(dataset, folder, /* waiting= */ 0);
-            leaveOut(new DatasetImages(dataset, folder, storage).missing(), dataset);
-            write(new Export(
-                    dataset,
-                    files,
-                    target,
-                    every,
-                    TableOptions.NONE,
-                    reader -> reader.applyAsLong(new DatasetImages(dataset, folder, storage))));
+            Set<String> expired = leaveOutExpired(new DatasetImages(dataset, folder, storage), dataset);
+            write(
+                    new Export(
+                            dataset,
+                            files,
+                            target,
+                            every,
+                            TableOptions.NONE,
+                            reader -> reader.applyAsLong(new DatasetImages(dataset, folder, storage))),
+                    expired);
             labels.notes().forEach(this::note);
         }
     }
@@ -321,7 +329,7 @@ final class ExportCommand extends BaseCommand {
         }
     }
 
-    private void write(Export export) {
+    private void write(Export export, Set<String> expired) {
         String part = video.orElse("") + "\n" + split.name().orElse("");
         long objects;
         try (ExportDisplay display = new ExportDisplay(terminal())) {
@@ -330,7 +338,7 @@ final class ExportCommand extends BaseCommand {
                             export.showing(display),
                             Output.root(place(given).toString()).toString(),
                             part)
-                    .write(replace.wanted);
+                    .write(replace.wanted, expired);
         }
         int videos = export.dataset().videos().size();
         printf("%d %s, %d objects -> %s%n", videos, videos == 1 ? "video" : "videos", objects, export.target());

@@ -3,19 +3,19 @@ package io.flowcut.worker.cli;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.base.storage.OwnOutputs;
 import io.flowcut.activities.output.OverwriteGuard;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Where an evaluation writes its metrics at full double precision. */
 final class MetricsOutput {
     private static final String STANDARD_OUTPUT = "-";
+    private static final String RESULT = "evaluation";
 
     @Option(
             names = "--json",
@@ -40,22 +40,27 @@ final class MetricsOutput {
 
     /** Runs an evaluation, unless its JSON file would replace anything but earlier metrics. */
     void evaluate(Runnable evaluation) {
-        writing(file(), evaluation);
+        file().ifPresent(this::requireFree);
+        evaluation.run();
     }
 
-    /** Runs an evaluation that may write a file, unless that file is there and no evaluation wrote it. */
-    void writing(Optional<Path> target, Runnable evaluation) {
-        if (target.isEmpty()) {
-            evaluation.run();
-            return;
-        }
-        Location file = Location.of(target.get());
-        Set<String> written = new HashSet<>();
-        new OverwriteGuard(DiskFiles.FAST, file.parent(), replace.wanted)
-                .write(Map.of(file.name(), "evaluation"), written, earlier -> {
-                    evaluation.run();
-                    return written.add(file.name());
-                });
+    /** Refuses a file that is there, unless an evaluation wrote it. */
+    void requireFree(Path file) {
+        guard(file).requireOwn(Map.of(Location.of(file).name(), RESULT));
+    }
+
+    void write(Path file, byte[] content) {
+        String name = Location.of(file).name();
+        OverwriteGuard guard = guard(file);
+        guard.write(Map.of(name, RESULT), draft -> {
+            draft.write(name, content);
+            return draft;
+        });
+        OwnOutputs.exported(guard.files(), guard.folder(), List.of(name));
+    }
+
+    private OverwriteGuard guard(Path file) {
+        return new OverwriteGuard(DiskFiles.FAST, Location.of(file).parent(), replace.wanted);
     }
 
     /** Writes a value, where it is asked for; a metric of no object is null. */
@@ -63,8 +68,7 @@ final class MetricsOutput {
         if (target.equals(Optional.of(STANDARD_OUTPUT))) {
             terminal.json(value);
         } else if (target.isPresent()) {
-            Path file = Path.of(target.get()).toAbsolutePath();
-            OutputFolder.around(file).write(file.getFileName().toString(), Json.readable(value));
+            write(Path.of(target.get()), Json.readable(value));
         }
     }
 }

@@ -17,7 +17,6 @@ import io.flowcut.activities.formats.export.DoubtfulTracks;
 import io.flowcut.activities.formats.export.DoubtfulTracks.Doubt;
 import io.flowcut.activities.output.Estimate;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
@@ -35,12 +34,10 @@ import io.flowcut.worker.service.StopSignal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -237,15 +234,11 @@ final class ReviewCommand extends BaseCommand {
         Map<String, String> results = byVideo.keySet().stream()
                 .collect(Collectors.toMap(
                         ReviewCommand::zipOf, video -> "review\n" + Output.root(labels), (one, same) -> one));
-        Set<String> written = new HashSet<>();
-        OutputFolder folder = OutputFolder.of(place).telling(written::add);
-        new OverwriteGuard(DiskFiles.FAST, Location.of(place), replace.wanted).write(results, written, earlier -> {
-            byVideo.forEach((video, found) -> {
-                CvatExport.writeForReview(dataset, video, found, folder, zipOf(video));
-                println("-> " + zips.resolve(zipOf(video)));
-            });
-            return written;
+        new OverwriteGuard(DiskFiles.FAST, Location.of(place), replace.wanted).write(results, draft -> {
+            byVideo.forEach((video, found) -> CvatExport.writeForReview(dataset, video, found, draft, zipOf(video)));
+            return draft;
         });
+        byVideo.keySet().forEach(video -> println("-> " + zips.resolve(zipOf(video))));
         CvatHistory.recordExport(DiskFiles.FAST, Location.of(path), run, dataset, byVideo.keySet(), this::note);
         if (doubts.isEmpty()) {
             println("no doubtful tracks");

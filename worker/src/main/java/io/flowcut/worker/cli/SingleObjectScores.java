@@ -10,7 +10,6 @@ import io.flowcut.activities.evaluation.davis.WorstFrames;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.FrameFiles;
 import io.flowcut.activities.formats.pairing.Pairing;
-import io.flowcut.activities.output.OutputFolder;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,8 +94,8 @@ final class SingleObjectScores {
         return choice.name().toLowerCase(Locale.ROOT);
     }
 
-    void drawWorstFrames(Path sheet) {
-        Path file = sheet.toAbsolutePath().normalize();
-        OutputFolder.around(file).write(file.getFileName().toString(), new WorstFrames().process(sequences));
+    /** A PNG of the frames with the lowest scores. */
+    byte[] worstFrames() {
+        return new WorstFrames().process(sequences);
     }
 }

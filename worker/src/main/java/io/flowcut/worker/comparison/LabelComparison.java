@@ -13,6 +13,8 @@ import io.flowcut.activities.evaluation.LabelChanges;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.run.ModelPublisher;
@@ -90,11 +92,25 @@ public final class LabelComparison {
 
     /** Writes comparison.json and its image, and beside both labels what their reviews need. */
     public Comparison write(StepProgress progress) {
+        List<String> places = new ArrayList<>(List.of(OutputNames.COMPARISON, OutputNames.COMPARISON_SHEET));
+        if (sample.parts().isEmpty()) {
+            places.add(OutputNames.SAMPLE);
+        }
+        return OverwriteGuard.publish(
+                storage.files(),
+                output,
+                OutputNames.COMPARISON,
+                places,
+                OutputNames.COMPARISON,
+                draft -> write(draft, progress));
+    }
+
+    private Comparison write(OutputFolder draft, StepProgress progress) {
         FileSystem files = storage.files();
         Location file = output.resolve(OutputNames.COMPARISON);
         try (AssembledDataset dataset = AssembledDataset.open(
                         output.resolve(SelfTrainStage.ASSEMBLE.folder()).uri(), storage);
-                FileSystem.Draft all = files.create(file);
+                FileSystem.Draft all = draft.stage(OutputNames.COMPARISON);
                 FileSystem.Draft dropped = files.create(first.root().resolve(OutputNames.COMPARED));
                 FileSystem.Draft added = files.create(predicted.root().resolve(OutputNames.COMPARED))) {
             ModelJudge judge = new ModelJudge(storage, dataset, training, sample, parts);
@@ -103,10 +119,7 @@ public final class LabelComparison {
             try (JsonGenerator json = Json.COMPACT.createGenerator(all.stream()).useDefaultPrettyPrinter()) {
                 comparison = write(json, file, pass);
             }
-            files.write(output.resolve(OutputNames.COMPARISON_SHEET), out -> out.write(sheet.png()));
-            if (sample.parts().isEmpty()) {
-                files.delete(output.resolve(OutputNames.SAMPLE));
-            }
+            draft.write(OutputNames.COMPARISON_SHEET, sheet.png());
             List.of(dropped, added, all).forEach(FileSystem.Draft::commit);
             return comparison;
         } catch (IOException e) {

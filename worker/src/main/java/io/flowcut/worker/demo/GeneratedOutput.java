@@ -1,6 +1,5 @@
 package io.flowcut.worker.demo;
 
-import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
@@ -14,8 +13,10 @@ import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.OverwriteGuard;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.jobs.inputs.Preparation;
+import io.flowcut.worker.output.Journal;
 import io.flowcut.worker.output.LabelsAtRisk;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.output.Publication;
@@ -32,8 +33,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.IntConsumer;
 
 /**
@@ -48,14 +49,19 @@ public record GeneratedOutput(IntConsumer finished) {
     /** @throws FlowCutException when the folder holds other frames or labels that may not be replaced, or cannot be written */
     public OutputSummary run(
             GeneratedVideos.Clips clips, Path out, String name, FlowCutConfig config, boolean replace) {
-        List<String> paths = new ArrayList<>(LabelsAtRisk.FILES);
-        paths.addAll(List.of(FRAMES, OutputNames.MASKS));
-        return new OverwriteGuard(DiskFiles.FAST, Location.of(out), replace)
-                .write(Maps.toMap(paths, path -> clips.toString()), Set.copyOf(paths), earlier -> {
-                    // Earlier frames would be labelled together with the new ones.
-                    DiskFiles.FAST.deleteAll(Location.of(out.resolve(FRAMES)));
-                    return write(clips, out, name, config);
-                });
+        Location folder = Location.of(out);
+        OverwriteGuard guard = new OverwriteGuard(DiskFiles.FAST, folder, replace);
+        guard.requireOwn(Map.of(FRAMES, clips.toString()));
+        // With frames of these very clips, the ground truth in the folder is theirs.
+        boolean again = !guard.isFree(List.of(FRAMES))
+                && StoredSummary.find(DiskFiles.FAST, folder)
+                        .map(run -> run.labelledBy().isGroundTruth())
+                        .orElseGet(() -> Journal.isIn(DiskFiles.FAST, folder));
+        if (!again) {
+            guard.requireAbsent(LabelsAtRisk.FILES);
+            guard.requireAbsent(List.of(OutputNames.MASKS));
+        }
+        return write(clips, out, name, config);
     }
 
     private OutputSummary write(GeneratedVideos.Clips clips, Path out, String name, FlowCutConfig config) {

@@ -1,7 +1,9 @@
 package io.flowcut.worker.demo;
 
 import io.flowcut.activities.base.random.SeededRandom;
+import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.JsonLines;
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
@@ -10,12 +12,13 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.activities.track.SegmentBuilder;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.video.StepStats;
-import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
 import java.nio.file.Path;
@@ -30,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -81,6 +85,20 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
 
     /** Writes all clips, several at a time, and returns their results in order. {@code finished} is told how many are done. */
     public List<VideoResult> write(Clips clips, IntConsumer finished) {
+        Location folder = Location.of(frames);
+        // Earlier frames would be labelled together with the new ones.
+        List<Supplier<VideoResult>> drawn = OverwriteGuard.publish(
+                DiskFiles.FAST,
+                folder.parent(),
+                clips.toString(),
+                List.of(folder.name()),
+                "",
+                draft -> draw(clips, draft, finished));
+        return drawn.parallelStream().map(Supplier::get).toList();
+    }
+
+    /** Each result can be had once the frames are in their place. */
+    private List<Supplier<VideoResult>> draw(Clips clips, OutputFolder draft, IntConsumer finished) {
         String prefix = clips.kind() == Kind.MICE ? "mice" : "seed";
         AtomicInteger done = new AtomicInteger();
         return IntStream.range(0, clips.clips())
@@ -88,14 +106,14 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
                 .mapToObj(number -> {
                     // The id names the seed, so that outputs of several seeds can be put together.
                     String id = String.format(Locale.ROOT, "%s%d-%05d", prefix, clips.seed(), number);
-                    VideoResult result = write(id, clips.kind(), clips.clip(number));
+                    Supplier<VideoResult> result = draw(id, clips.kind(), clips.clip(number), draft);
                     finished.accept(done.incrementAndGet());
                     return result;
                 })
                 .toList();
     }
 
-    private VideoResult write(String id, Kind kind, DemoClip.Options options) {
+    private Supplier<VideoResult> draw(String id, Kind kind, DemoClip.Options options, OutputFolder draft) {
         IntFunction<DemoClip.Frame> renderer = kind.renderer(options);
         long start = System.nanoTime();
         Path folder = frames.resolve(id);
@@ -104,7 +122,7 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
             SegmentBuilder builder = new SegmentBuilder(matching, segments::write);
             for (int t = 0; t < options.frames(); t++) {
                 DemoClip.Frame frame = renderer.apply(t);
-                OutputFolder.of(folder).write(FrameSource.numbered(t) + ".png", frame.png());
+                draft.write(frames.getFileName() + "/" + id + "/" + FrameSource.numbered(t) + ".png", frame.png());
                 LabelMap truth = frame.truth();
                 List<FrameObject> inFrame = new ArrayList<>();
                 for (Map.Entry<Integer, Rle> object : truth.objects().entrySet()) {
@@ -116,18 +134,22 @@ public record GeneratedVideos(Path frames, Storage storage, MatchingConfig match
             }
             List<Track> tracks = new ArrayList<>();
             objects.forEach((label, masks) -> tracks.add(new Track(label, 1, masks)));
-            VideoInfo info = new VideoProber(storage)
-                    .probe(new VideoSource(id, folder.toUri().toString(), Optional.empty()));
+            ArtifactRef storedTracks = JsonLines.store(storage.artifacts(), tracks);
+            ArtifactRef storedSegments = segments.commit();
+            int masks = objects.values().stream().mapToInt(List::size).sum();
+            int trackCount = tracks.size();
+            int segmentCount = segments.count();
             double seconds = (System.nanoTime() - start) * 1e-9;
-            return new VideoResult(
-                    info,
+            return () -> new VideoResult(
+                    new VideoProber(storage)
+                            .probe(new VideoSource(id, folder.toUri().toString(), Optional.empty())),
                     storage.artifacts().put("application/json", new byte[] {'[', ']'}),
-                    JsonLines.store(storage.artifacts(), tracks),
-                    segments.commit(),
-                    objects.values().stream().mapToInt(List::size).sum(),
-                    tracks.size(),
-                    segments.count(),
-                    List.of(new StepStats("generate", info.frames(), 0, seconds)),
+                    storedTracks,
+                    storedSegments,
+                    masks,
+                    trackCount,
+                    segmentCount,
+                    List.of(new StepStats("generate", options.frames(), 0, seconds)),
                     List.of(0),
                     Optional.empty(),
                     Optional.empty(),

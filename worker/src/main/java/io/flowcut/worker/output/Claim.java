@@ -6,12 +6,9 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.ProcessIdentity;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,8 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
-import org.apache.commons.lang3.StringUtils;
-import org.apache.commons.lang3.function.FailableSupplier;
 
 /**
  * A file by which a job owns an output folder. A process holds it while it submits a job, or runs one on the embedded service. A job on a Temporal service holds its own.
@@ -50,7 +45,7 @@ public record Claim(Location folder, Location file, Instant renewed, Owner owner
             long sinceMillis,
             String service,
             String firstRun,
-            Holder process,
+            ProcessIdentity process,
             boolean finished,
             String namespaceId,
             String folder) {
@@ -66,59 +61,6 @@ public record Claim(Location folder, Location file, Instant renewed, Owner owner
 
         public Owner startedAs(String run) {
             return new Owner(job, kind, sinceMillis, service, run, process, finished, namespaceId, folder);
-        }
-    }
-
-    /**
-     * @param startMillis tells a process from a later one with the same id
-     * @param machine tells where that id is valid, which a host's name does not: containers share names, and Java calls a host {@code localhost} if its name does not
-     *     resolve. Empty in claims of 0.6.0, and on systems other than Linux
-     */
-    @JsonIgnoreProperties(ignoreUnknown = true)
-    public record Holder(String host, long pid, long startMillis, String machine) {
-        private static final String UNRESOLVED = "localhost";
-
-        public static final Holder THIS =
-                new Holder(hostName(), ProcessHandle.current().pid(), start(ProcessHandle.current()), machineId());
-
-        public Holder {
-            machine = machine == null ? "" : machine;
-        }
-
-        /** Whether its id means the same to this process. */
-        public boolean isHere() {
-            boolean known = !machine.isEmpty() && !THIS.machine.isEmpty();
-            return known ? machine.equals(THIS.machine) : (host.equals(THIS.host) && !host.equals(UNRESOLVED));
-        }
-
-        public static long start(ProcessHandle process) {
-            return process.info().startInstant().orElse(Instant.EPOCH).toEpochMilli();
-        }
-
-        private static String hostName() {
-            String resolved = StringUtils.substringAfter(
-                    ManagementFactory.getRuntimeMXBean().getName(), "@");
-            return resolved.equals(UNRESOLVED)
-                    ? ofLinux(() -> Files.readString(Path.of("/proc/sys/kernel/hostname"))
-                                    .strip())
-                            .orElse(resolved)
-                    : resolved;
-        }
-
-        /** The boot of the kernel, and the namespace of process ids. */
-        private static String machineId() {
-            return ofLinux(() -> Sha256.of(Files.readString(Path.of("/proc/sys/kernel/random/boot_id"))
-                            + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"))))
-                    .orElse("");
-        }
-
-        private static Optional<String> ofLinux(FailableSupplier<String, IOException> read) {
-            try {
-                return Optional.of(read.get());
-            } catch (IOException e) {
-                // Other systems have no such files.
-                return Optional.empty();
-            }
         }
     }
 

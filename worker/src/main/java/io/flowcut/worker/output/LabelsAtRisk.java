@@ -18,6 +18,7 @@ import io.flowcut.activities.video.probe.Selection;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.LabelledFrames;
@@ -64,23 +65,33 @@ public final class LabelsAtRisk {
      * Refuses a job that may replace nothing. It is called before anything is written to the folder.
      *
      * @param append whether the job keeps the videos that it is not given
+     * @param settings those of the labels; empty for a model that the job has yet to train
      */
-    public static void check(Storage storage, Location folder, List<VideoSource> videos, boolean append) {
+    public static void check(
+            Storage storage,
+            Location folder,
+            List<VideoSource> videos,
+            boolean append,
+            Optional<PipelineConfig> settings) {
         OverwriteGuard guard = new OverwriteGuard(storage.files(), folder, /* replace= */ false);
         if (!guard.isFree(
                 Stream.concat(FILES.stream(), Stream.of(OutputNames.MASKS)).toList())) {
             new LabelsAtRisk(storage, new OutputSnapshot(storage.files(), storage.artifacts(), folder), guard)
-                    .check(videos, append);
+                    .check(videos, append, settings);
         }
     }
 
-    /** Refuses the commit of such a job if the output has gained videos since the job was opened, as it may have before a workflow was reset. */
+    /** Refuses the commit of such a job if videos would lose classes, or if the output has gained videos since the job was opened, as it may have before a workflow was reset. */
     static void checkCommit(Storage storage, Location folder, OutputSnapshot base, Iterable<VideoResult> next) {
         Set<String> removed = base.videos().stream()
                 .map(OutputSnapshot.Listed::videoId)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         next.forEach(video -> removed.remove(video.videoId()));
-        new OverwriteGuard(storage.files(), folder, /* replace= */ false).requireKept(() -> removal(removed));
+        new OverwriteGuard(storage.files(), folder, /* replace= */ false)
+                .requireKept(() -> removal(removed)
+                        .or(() -> base.findSummary()
+                                .flatMap(summary ->
+                                        new Relabelling(base, summary).lossByResults(next, storage.artifacts()))));
     }
 
     /** The paths of the PNGs of some videos. */
@@ -88,11 +99,15 @@ public final class LabelsAtRisk {
         return ids.map(id -> OutputNames.MASKS + "/" + id).toList();
     }
 
-    private void check(List<VideoSource> videos, boolean append) {
+    private void check(List<VideoSource> videos, boolean append, Optional<PipelineConfig> settings) {
         if (!append && !published.isEmpty()) {
             guard.requireKept(() -> removal(new VideoIdentities(published, storage).removedBy(videos)));
         }
-        published.findSummary().ifPresent(summary -> guard.requireKept(() -> lossWithin(videos, summary)));
+        published
+                .findSummary()
+                .ifPresent(summary -> guard.requireKept(() -> lossWithin(videos, summary)
+                        .or(() -> settings.flatMap(
+                                config -> new Relabelling(published, summary).lossBySettings(videos, config)))));
         Set<String> own = idsWithOwnMasks();
         List<String> paths = new ArrayList<>(published.isEmpty() ? FILES : List.of());
         if (hasChangedAnnotations()) {

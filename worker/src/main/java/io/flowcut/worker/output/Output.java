@@ -13,8 +13,10 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.output.GcRoots;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.activities.output.OutputManifest;
+import io.flowcut.activities.output.RecordedFiles;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.StoredOutput;
 import io.flowcut.activities.output.packed.PackedFolder;
@@ -24,12 +26,14 @@ import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.SelfTrainStage;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -197,6 +201,21 @@ public final class Output {
             LOG.debug("the writer is alive", e);
         } catch (FlowCutException e) {
             LOG.warn("{}: the labels of a killed run cannot be put in their place: {}", root, e.getMessage());
+        }
+    }
+
+    /** Replaces the report with a changed one. */
+    public void changeReport(UnaryOperator<String> change) {
+        FileSystem files = storage.files();
+        try (OutputWriter writer = write(PATIENCE)) {
+            Location staging = writer.stage().place();
+            String page =
+                    new String(files.read(root.resolve(OutputNames.REPORT)).orElseThrow(), StandardCharsets.UTF_8);
+            new OutputFolder(files, staging.uri()).write(OutputNames.REPORT, change.apply(page));
+            RecordedFiles labels = RecordedFiles.ofLabels(files, root, "", () -> {});
+            labels.expect(RecordedFiles.stagedIn(files, staging, staging), path -> OutputNames.REPORT);
+            labels.put(List.of(OutputNames.REPORT));
+            labels.finish();
         }
     }
 

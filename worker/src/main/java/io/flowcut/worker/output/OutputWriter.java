@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.ProcessIdentity;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.corrections.CorrectionState;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,9 +69,8 @@ public final class OutputWriter implements AutoCloseable {
 
     /** The lock of an output in S3 lies beside the scratch folder, of which a machine may have several. */
     private static String nameOfLock(Output output) {
-        Claim.Holder process = Claim.Holder.THIS;
-        String machine = process.machine().isEmpty() ? process.host() : process.machine();
-        return Sha256.of(machine + " " + (output.root().path().isPresent() ? "" : output.localFolder()));
+        return Sha256.of(
+                ProcessIdentity.THIS.place() + " " + (output.root().path().isPresent() ? "" : output.localFolder()));
     }
 
     private void recover() {
@@ -122,7 +123,9 @@ public final class OutputWriter implements AutoCloseable {
         Optional<OutputManifest> own = next.manifest().filter(manifest -> manifest.isOf(root));
         own.ifPresent(manifest -> roots.keepCommitted(manifest, base.manifest()));
         next.manifest().ifPresent(manifest -> stageFrameRecords(base, manifest, next.staging()));
+        new ReleasedFiles(output, base, progress, journal::requireHeld).record(next);
         Commit commit = new Commit(
+                UUID.randomUUID().toString(),
                 next.staging().place().name(),
                 next.masks().replaced(),
                 next.masks().changed(),

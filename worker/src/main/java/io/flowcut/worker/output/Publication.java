@@ -2,8 +2,6 @@ package io.flowcut.worker.output;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import com.google.common.collect.Sets;
-import com.google.common.collect.Streams;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
@@ -17,11 +15,9 @@ import io.flowcut.activities.label.OutputBuilder;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.OutputManifest;
-import io.flowcut.activities.output.StagedChanges;
 import io.flowcut.activities.output.StagedOutput;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.StoredSummary;
-import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
@@ -40,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -274,42 +269,20 @@ public final class Publication {
         Storage storage = writer.output().storage();
         Iterable<VideoResult> videos =
                 new Outcomes(storage.artifacts()).labelled(next.result().outcomes());
-        Commit.Masks masks = masks(storage.files(), base, staging, videos);
-        staging.requireMasks(videos, masks, writer.progress());
+        Commit.Masks masks = masks(base, staging, videos);
+        staging.requireMasks(videos, writer.progress());
         OutputSummary summary = new SummaryWriter(writer, facts, next).stage(staging, report);
         writer.commit(base, new OutputWriter.Next(staging, masks, next.manifest(), marks));
         return summary;
     }
 
-    /** The folder {@code masks/} is replaced as a whole, unless some of it stays, or it also holds something of the user's own. */
-    private static Commit.Masks masks(
-            FileSystem files, OutputSnapshot base, Staging staging, Iterable<VideoResult> videos) {
+    /** The staged PNGs replace those of their videos. Videos that leave the output lose theirs, and so do all videos of packed labels. */
+    private static Commit.Masks masks(OutputSnapshot base, Staging staging, Iterable<VideoResult> videos) {
+        Set<String> outdated = base.idsInTheFiles();
         if (!staging.content().has(OutputNames.ANNOTATIONS)) {
-            return Commit.Masks.ofVideos(List.of(), List.of());
+            return Commit.Masks.ofVideos(List.of(), base.isPacked() ? Set.of() : outdated);
         }
-        Optional<List<String>> removed = staging.changes().flatMap(StagedChanges::removedMasks);
-        if (removed.isPresent()) {
-            return Commit.Masks.ofVideos(namesIn(files, staging.place()), removed.get());
-        }
-        Set<String> present = namesIn(files, staging.root());
-        if (present.isEmpty()) {
-            return Commit.Masks.ALL;
-        }
-        Set<String> ours = Sets.union(
-                KnownVideos.read(files, staging.root()).map(KnownVideos::ids).orElse(Set.of()), base.idsInTheFiles());
-        if (ours.containsAll(present)) {
-            return Commit.Masks.ALL;
-        }
-        Set<String> now =
-                Streams.stream(videos).map(VideoResult::videoId).collect(Collectors.toCollection(TreeSet::new));
-        return Commit.Masks.ofVideos(now, Sets.difference(Sets.intersection(present, ours), now));
-    }
-
-    private static Set<String> namesIn(FileSystem files, Location folder) {
-        Set<String> names = new TreeSet<>();
-        files.list(
-                folder.resolve(OutputNames.MASKS),
-                entry -> names.add(entry.location().name()));
-        return names;
+        videos.forEach(video -> outdated.remove(video.videoId()));
+        return Commit.Masks.ofVideos(staging.videosWithMasks(), outdated);
     }
 }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -82,13 +83,6 @@ final class Staging {
         return content;
     }
 
-    /** Present where the staged labels build on the published ones. */
-    Optional<StagedChanges> changes() {
-        return content().names().contains(StagedChanges.folder(place).name())
-                ? StagedChanges.find(files, place)
-                : Optional.empty();
-    }
-
     /** Called when other labels were staged since {@link #content} was asked for. */
     void lookAgain() {
         content = null;
@@ -119,6 +113,16 @@ final class Staging {
         return Stream.of(OutputNames.ANNOTATIONS, OutputNames.PACKED)
                 .filter(names::contains)
                 .findFirst();
+    }
+
+    /** Whether an arena file is staged, which happens after the labels. */
+    boolean hasArena() {
+        return files.isFile(place.resolve(OutputNames.ARENA));
+    }
+
+    /** The ids of the videos that have staged PNGs. */
+    Set<String> videosWithMasks() {
+        return new TreeSet<>(entriesIn(place.resolve(OutputNames.MASKS)).keySet());
     }
 
     /** Stages the labels that lie in another output. */
@@ -157,20 +161,19 @@ final class Staging {
     }
 
     /** @throws FlowCutException of type Storage unless the output will have all masks of some videos after a commit */
-    void requireMasks(Iterable<VideoResult> videos, Commit.Masks changed, StepProgress progress) {
+    void requireMasks(Iterable<VideoResult> videos, StepProgress progress) {
         if (nextLabelFile().name().equals(OutputNames.PACKED)) {
             requireParts();
             return;
         }
         WrittenMasks staged = new WrittenMasks(files, place, progress);
         Set<String> stagedIds = staged.videos();
-        boolean replacesAll = changed.equals(Commit.Masks.ALL) && !stagedIds.isEmpty();
         Supplier<WrittenMasks> published = Suppliers.memoize(() -> new WrittenMasks(files, root, progress));
         for (VideoResult video : videos) {
-            int masks =
-                    (replacesAll || stagedIds.contains(video.videoId()) ? staged : published.get()).count(video.info());
+            int masks = (stagedIds.contains(video.videoId()) ? staged : published.get()).count(video.info());
             int frames = video.info().labelled().count();
-            if (masks != frames) {
+            // The user may have added images to a published folder.
+            if (masks < frames) {
                 Location folder = root.resolve(OutputNames.MASKS + "/" + video.videoId());
                 throw FlowCutException.storage(
                         folder, "holds " + masks + " masks for " + frames + " frames; label again", null);

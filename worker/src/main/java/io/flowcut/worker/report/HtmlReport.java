@@ -24,8 +24,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -100,14 +99,16 @@ public record HtmlReport(
         return page;
     }
 
-    /** Puts an image of the method's stages above the videos of a page that was written. */
-    public static void addStages(Path page, byte[] png) {
+    /** A page that was written, with an image of the method's stages above its videos. */
+    public static String withStages(String page, byte[] png) {
         String viewer = "<section id=\"viewer\"";
-        DiskFiles.FAST.write(Location.of(page), out -> {
+        try {
             String section = Page.resource("method.html")
                     .replace("@@IMAGE@@", Base64.getEncoder().encodeToString(png));
-            out.write(Files.readString(page).replace(viewer, section + viewer).getBytes(StandardCharsets.UTF_8));
-        });
+            return page.replace(viewer, section + viewer);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns some of the frames with their labels. */

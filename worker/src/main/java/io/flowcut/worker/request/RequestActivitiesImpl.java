@@ -185,7 +185,7 @@ final class RequestActivitiesImpl implements RequestActivities {
                             name, dataset, output, asked.registerAs(), knowsAttributes())
                     .read(config, ConfigLoader.keysOfRequest(asked.settings()), registry(), storage);
             return new Opening<>(
-                    opening.folder(), () -> TrainingOpener.reserve(opening.open(), asked.replace(), storage.files()));
+                    opening.folder(), () -> TrainingOpener.admit(opening.open(), asked.replace(), storage.files()));
         });
     }
 }

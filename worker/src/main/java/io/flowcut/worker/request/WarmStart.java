@@ -8,12 +8,13 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.models.trained.ModelDescription;
+import io.flowcut.activities.output.OverwriteGuard;
+import io.flowcut.activities.output.RecordedFiles;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.TrainingRequest;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -37,11 +38,14 @@ record WarmStart(FileSystem files, Location root) {
         if (files.read(earlier.resolve(SUMMARY))
                 .filter(summary -> isEarlierRound(summary, dataset))
                 .isPresent()) {
-            files.deleteAll(start);
-            List<Location> model = new ArrayList<>();
-            files.list(earlier.resolve("model"), entry -> model.add(entry.location()));
-            model.stream().filter(files::isFile).forEach(file -> files.copy(file, start.resolve(file.name())));
-            files.delete(earlier.resolve(SUMMARY));
+            Map<String, FileSystem.Entry> model =
+                    RecordedFiles.stagedIn(files, earlier.resolve("model"), earlier.resolve("model"));
+            String last = OutputNames.WARM_START + "/" + ModelDescription.FILE;
+            OverwriteGuard.publish(
+                    files, root, OutputNames.WARM_START, List.of(OutputNames.WARM_START), last, draft -> {
+                        model.forEach((name, file) -> draft.copy(file.location(), OutputNames.WARM_START + "/" + name));
+                        return model;
+                    });
         }
         if (!files.isFile(start.resolve(ModelDescription.FILE))) {
             return request;

@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.formats.export.ScanTable;
 import io.flowcut.activities.output.KeptScans;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.activities.select.ClipChoice;
 import io.flowcut.activities.select.ClipChooser;
@@ -27,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Chooses the clips of a selection from the stored scans, and writes its list, its report and its table. They appear together, the list last. */
+/** Chooses the clips of a selection from the stored scans, and writes its list, its report and its table. They appear when all are written. */
 public final class SelectionOutput {
     /** Bounds the payload of the result. The report has all failures and warnings. */
     private static final int MOST_LISTED = 100;
@@ -66,12 +67,15 @@ public final class SelectionOutput {
      * @throws FlowCutException of type BadInput when none of the inputs can be read
      */
     public SelectResult write(List<VideoSource> videos) {
-        FileSystem files = storage.files();
+        return new OverwriteGuard(storage.files(), folder, asked.replace()).write(FILES, draft -> write(videos, draft));
+    }
+
+    private SelectResult write(List<VideoSource> videos, OutputFolder draft) {
         List<VideoSource> inputs = videos.subList(0, asked.inputs());
         try (KeptScans kept = new KeptScans(storage.artifacts());
-                FileSystem.Draft table = files.create(folder.resolve(OutputNames.SCAN_TABLE));
-                FileSystem.Draft report = files.create(folder.resolve(OutputNames.REPORT));
-                FileSystem.Draft list = files.create(folder.resolve(OutputNames.CLIPS));
+                FileSystem.Draft table = draft.stage(OutputNames.SCAN_TABLE);
+                FileSystem.Draft report = draft.stage(OutputNames.REPORT);
+                FileSystem.Draft list = draft.stage(OutputNames.CLIPS);
                 ClipImages images = new ClipImages(storage, recordings, progress)) {
             ClipChoice choice = choose(inputs, videos.subList(inputs.size(), videos.size()), kept, table.stream());
             List<FailedVideo> failures = reader.failuresOf(inputs);
@@ -80,12 +84,9 @@ public final class SelectionOutput {
                     .toList();
             new SelectionReport(opened.name(), choice, notes, images::read).write(report.stream());
             new ClipList(storage, folder).write(choice, recordings, list.stream());
-            // A refusal below must not cost the scans.
+            // A refusal of the files must not cost the scans.
             kept.commit(opened.output());
-            new OverwriteGuard(files, folder, asked.replace()).write(FILES, FILES.keySet(), earlier -> {
-                List.of(table, report, list).forEach(FileSystem.Draft::commit);
-                return earlier;
-            });
+            List.of(table, report, list).forEach(FileSystem.Draft::commit);
             return result(choice, failures);
         } catch (IOException | UncheckedIOException e) {
             throw FlowCutException.storage(folder, "cannot be written: " + e.getMessage(), e);

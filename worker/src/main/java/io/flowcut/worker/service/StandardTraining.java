@@ -1,5 +1,6 @@
 package io.flowcut.worker.service;
 
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.models.Architectures;
@@ -13,7 +14,7 @@ import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.models.trained.TrainingVideos;
-import io.flowcut.activities.output.OutputFolder;
+import io.flowcut.activities.output.DatasetFolder;
 import io.flowcut.activities.output.Split;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.training.input.AssembledDataset;
@@ -123,8 +124,8 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
         try (ModelRuntime runtime = runtime(config);
                 AssembledDataset data = AssembledDataset.open(dataset.uri(), storage)) {
             LabelSelector selector = new LabelSelector(predictor(model, runtime), storage, config.rounds());
-            RoundDataset written =
-                    new NextLabels(storage).write(data, selector, new OutputFolder(storage.files(), output), alive);
+            RoundDataset written = new DatasetFolder(storage.files(), Location.of(output))
+                    .publish(draft -> new NextLabels(storage).write(data, selector, draft, alive));
             if (!written.written()) {
                 String why = written.unsure() + " tracks are below rounds.minConfidence";
                 throw FlowCutException.badInput(dataset.uri(), "no prediction becomes a label: " + why);

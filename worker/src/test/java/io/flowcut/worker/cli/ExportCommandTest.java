@@ -40,8 +40,8 @@ class ExportCommandTest extends CommandTest {
         assertThat(export("yolo", "yolo")).as(err.toString()).isZero();
         assertThat(out.toString()).contains("mean IoU with the masks 0.9");
         Files.writeString(folder.resolve("yolo/notes.txt"), "the user's");
-        assertThat(export("yolo", "yolo")).isEqualTo(ExitCode.USAGE);
-        assertThat(err.toString()).contains("notes.txt", "--replace");
+        assertThat(export("yolo", "yolo")).as(err.toString()).isZero();
+        assertThat(folder.resolve("yolo/notes.txt")).hasContent("the user's");
         String[] one = {"export", path("labels"), "--video", "seed5-00001", "--format", "yolo", "--out", path("one")};
         assertThat(run(one)).as(err.toString()).isZero();
         assertThat(folder.resolve("one/data.yaml")).content().contains("val: images/val\n");

@@ -116,6 +116,20 @@ class ReleasedOutputTest extends CommandTest {
         assertThat(trainingObjects("dataset")).isNotEmpty().isEqualTo(before);
     }
 
+    @Test
+    void theLastReleasesClipsAreRemovedWithoutATraceAndItsModelPredicts() throws IOException {
+        unpackRelease("75b017e7");
+
+        succeed("remove", "b", "--from", path("labels"));
+        succeed("predict", path("recordings/b.mp4"), "--model", path("model"), "--out", path("predicted"));
+
+        assertThat(files("labels").keySet())
+                .noneMatch(path -> path.contains("masks/b"))
+                .anyMatch(path -> path.startsWith("masks/a_"));
+        assertThat(json("predicted/annotations.json").get("categories").findValuesAsText("name"))
+                .containsExactly("car", "person", "roof");
+    }
+
     /** PyTorch takes its time. */
     @Test
     void theModelPredictsAndTheDatasetIsTrainedOn() throws IOException {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.export.ExportFormat;
 import io.flowcut.activities.testing.FileTree;
+import io.flowcut.activities.testing.PythonModelFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,7 +105,7 @@ class ReplaceTest extends CommandTest {
         refused(LABEL + "./one/frames --out ./out", "notes.txt");
 
         done(LABEL + "./one/frames --out ./out --replace");
-        assertThat(mask).doesNotExist();
+        assertThat(mask).hasContent("the user's");
         assertThat(other).hasContent("the user's");
         own("out/annotations.json");
         refused(LABEL + "./one/frames --out ./out", "annotations.json");
@@ -137,6 +139,72 @@ class ReplaceTest extends CommandTest {
     }
 
     @Test
+    void anExportKeepsTheLastFramesOfAnExpiredVideo() throws IOException {
+        done(LABEL + "./one/frames ./two/frames --out ./out");
+        done("export ./out --format ytvis-frames --out ./frames");
+        done("dataset assemble ./one ./two --set=assembly.valShare=0 --out ./set");
+        done("export ./set --format coco --out ./coco");
+        WorkFolder.remove(folder.resolve("one/frames"));
+
+        refused("export ./set --format coco --out ./coco", "frames of seed1-00000");
+        done("dataset assemble ./one ./two --set=assembly.valShare=0 --out ./set");
+        refused("export ./set --format coco --out ./coco", "frames of seed1-00000");
+        refused("export ./out --format ytvis-frames --out ./frames", "frames of seed1-00000");
+
+        List<Path> frames = FileTree.files(folder.resolve("frames")).stream()
+                .filter(file -> file.toString().contains("seed1"))
+                .toList();
+        done("export ./out --format ytvis-frames --out ./frames --replace");
+        assertThat(frames).isNotEmpty().allSatisfy(file -> {
+            assertThat(file).doesNotExist();
+            assertThat(folder.resolve("frames/set-aside/1")
+                            .resolve(folder.resolve("frames").relativize(file)))
+                    .exists();
+        });
+        done("export ./out --format ytvis-frames --out ./frames");
+    }
+
+    @Test
+    void theFilesOfATrainerDoNotStopTheNextExport() throws IOException {
+        done("export ./one --format yolo --out ./yolo");
+        List<Path> added = List.of(own("yolo/runs/best.pt"), own("yolo/labels/train.cache"));
+
+        done("export ./one --format yolo --out ./yolo --every 2");
+
+        assertThat(added).allSatisfy(file -> assertThat(file).hasContent("the user's"));
+        assertThat(FileTree.files(folder.resolve("yolo/images"))).hasSize(2);
+    }
+
+    @Test
+    void labelsAreTunedFreelyButAnotherMethodOrFewerClassesNeedTheOption() throws IOException {
+        environment = Map.of("FLOWCUT_MODELS_PYTHON", PythonModelFiles.python());
+        String model = """
+                import numpy as np
+                CLASSES = %s
+                def load(device, classes):
+                    def find(image):
+                        mask = np.zeros((1, *image.shape[:2]), bool)
+                        mask[:, 8:40, 8:40] = True
+                        return {"xyxy": [[8, 8, 40, 40]], "mask": mask, "confidence": [0.9], "class_id": [0]}
+                    return lambda images: [find(image) for image in images]
+                """;
+        Files.writeString(folder.resolve("both.py"), model.formatted("['car', 'person']"));
+        Files.writeString(folder.resolve("cars.py"), model.formatted("['car']"));
+        String detect = "label ./one/frames --out ./out --detector ";
+
+        done(detect + "./cars.py");
+        done(detect + "./both.py --set=detector.minScore=0.5");
+        refused(detect + "./cars.py", "(person)");
+        refused(LABEL + "./one/frames --out ./out", "another method");
+        refused(LABEL + "./one/frames ./two/frames --out ./out --append", "another method");
+        done(LABEL + "./two/frames --out ./out --append");
+        done(LABEL + "./one/frames --out ./out --append --replace");
+
+        done("label ./one/frames --out ./out --append --clusters 2");
+        refused("label ./one/frames --out ./out --append", "clusters");
+    }
+
+    @Test
     void anEvaluationOverwritesOnlyMetrics() throws IOException {
         String evaluate = "evaluate ytvis --gt ./one/annotations.json --pred ./one/annotations.json --json ";
         done(evaluate + "./ap.json");
@@ -145,7 +213,7 @@ class ReplaceTest extends CommandTest {
     }
 
     @Test
-    void aDatasetMayGrowAndAModelIsReplacedOnlyByItsOwnCommand() throws IOException {
+    void aDatasetMayGrowAndAFinishedModelIsKept() throws IOException {
         own("project/README.md");
         own("project/config.json");
         String assemble = "dataset assemble --set=assembly.valShare=0 ";
@@ -159,10 +227,21 @@ class ReplaceTest extends CommandTest {
                 "train --data ./set --preset tiny --set=training.batch=1 --set=network.width=96 --set=network.height=64 --set=training.steps=";
         refused(train + "1 --out ./project", "config.json");
         done(train + "1 --out ./model");
-        // Earlier releases kept no such record.
-        Files.delete(folder.resolve("model/" + OutputNames.WRITTEN));
         done(train + "1 --out ./model");
-        refused(train + "2 --out ./model", "did not write");
-        done(train + "2 --out ./model --replace");
+        assertThat(folder.resolve("model/earlier")).doesNotExist();
+        // Earlier releases kept no records.
+        Files.delete(folder.resolve("model/" + OutputNames.WRITTEN));
+
+        String first = Sha256.of(folder.resolve("model/model/model.safetensors"));
+        done(train + "2 --out ./model");
+        assertThat(Sha256.of(folder.resolve("model/model/model.safetensors"))).isNotEqualTo(first);
+        assertThat(FileTree.files(folder.resolve("model/earlier")))
+                .filteredOn(file -> file.endsWith("model/model.safetensors"))
+                .map(Sha256::of)
+                .containsExactly(first);
+        assertThat(folder.resolve("model").resolve(OutputNames.SET_ASIDE)).doesNotExist();
+
+        done(assemble + "./one --out ./other");
+        refused(train.replace("./set", "./other") + "1 --out ./model", "training.json");
     }
 }

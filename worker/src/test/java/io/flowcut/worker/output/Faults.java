@@ -61,7 +61,7 @@ final class Faults {
     }
 
     private synchronized int next(String method) {
-        if (onlyWrites && !method.matches("commit|move|replaceFolder|delete|deleteAll")) {
+        if (onlyWrites && !method.matches("commit|move|delete|deleteAll")) {
             return kind == Kind.KILLED && calls >= failing ? 1 : -1;
         }
         return next();

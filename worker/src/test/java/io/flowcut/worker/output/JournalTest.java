@@ -54,7 +54,7 @@ class JournalTest {
     }
 
     private static Commit commit(String name) {
-        return new Commit(name, List.of(), List.of(), List.of(), Map.of());
+        return new Commit(name, name, List.of(), List.of(), List.of(), Map.of());
     }
 
     private AnyFiles files(FaultyProxy store) {

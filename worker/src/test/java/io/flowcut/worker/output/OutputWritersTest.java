@@ -4,26 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.step.StepStoppedException;
+import io.flowcut.activities.base.step.WorkProgress;
 import io.flowcut.activities.base.storage.ArtifactStore;
+import io.flowcut.activities.base.storage.DiskFiles;
+import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Garbage;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.output.AppendedVideos;
 import io.flowcut.activities.output.Outcomes;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
+import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.edits.VideoRemoval;
 import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -33,10 +43,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.assertj.core.api.Assertions;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -317,6 +331,106 @@ class OutputWritersTest {
 
         assertThat(ids(jobs)).containsExactly("a");
         assertThat(out.resolve(OutputNames.PUBLISHING)).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPngThatWasEditedLongAgoIsSetAsideAndItsNeighboursAreNot(boolean ofTheLastRelease) throws IOException {
+        UnlabelledVideos jobs = onADisk();
+        give("a", 1);
+        jobs.append(give("b", 2));
+        Path out = folder.resolve("out");
+        if (ofTheLastRelease) {
+            WorkFolder.remove(out.resolve(OutputNames.WRITTEN_LABELS));
+        }
+        Files.writeString(out.resolve("masks/b/00000.png"), "painted");
+        Files.writeString(out.resolve("masks/b/own.png"), "added");
+        Files.writeString(out.resolve(OutputNames.ANNOTATIONS), " ", StandardOpenOption.APPEND);
+        byte[] annotations = Files.readAllBytes(out.resolve(OutputNames.ANNOTATIONS));
+
+        // This commit makes run.json younger than the edit of the other video.
+        jobs.name(1, "zebra");
+        jobs.commitEdits();
+        assertThat(out.resolve("masks/b/00000.png")).hasContent("painted");
+        jobs.remove("b");
+
+        assertThat(out.resolve("masks/b").toFile().list()).containsExactly("own.png");
+        assertThat(FileTree.files(out.resolve(OutputNames.SET_ASIDE))).hasSize(2);
+        assertThat(out.resolve("set-aside/1/masks/b/00000.png")).hasContent("painted");
+        assertThat(out.resolve("set-aside/1/annotations.json")).hasBinaryContent(annotations);
+    }
+
+    @Test
+    @Tag("slow")
+    void aWriterThatStallsInAListingChangesNothingThatTheNextWriterHasPublished() throws IOException {
+        for (int stall = 1, listings = 1; stall <= listings; stall++) {
+            WorkFolder.remove(folder.resolve("out"));
+            WorkFolder.remove(folder.resolve("inbox"));
+            UnlabelledVideos jobs = onADisk();
+            give("a", 1);
+            jobs.append(give("b", 2));
+            Files.delete(folder.resolve("inbox/a.mp4"));
+            Commit decided = decideCommit(jobs, jobs.stage(give("b", 3), false));
+
+            // The next writer finishes that commit, and then publishes the earlier videos again.
+            AtomicInteger calls = new AtomicInteger(stall);
+            Map<Path, String> published = new TreeMap<>();
+            FileSystem stalling = afterEachListing(() -> {
+                if (calls.decrementAndGet() == 0) {
+                    give("a", 1);
+                    jobs.publish(jobs.stage(give("b", 2), false));
+                    published.putAll(digests());
+                }
+            });
+            Throwable thrown =
+                    Assertions.catchThrowable(() -> decided.carryOut(stalling, jobs.out(), done -> {}, () -> {
+                        if (!published.isEmpty()) {
+                            throw FlowCutException.storage(jobs.out(), "another writer has taken it", null);
+                        }
+                    }));
+
+            if (!published.isEmpty()) {
+                assertThat(digests()).as("stalled in listing %d", stall).isEqualTo(published);
+                listings++;
+            } else {
+                assertThat(thrown).isNull();
+                assertThat(stall).isGreaterThan(2);
+            }
+        }
+    }
+
+    /** Publishes until the first file is about to change, which leaves the commit in the journal. */
+    private Commit decideCommit(UnlabelledVideos jobs, StagedLabels labels) {
+        StepProgress stopped = new WorkProgress("done", 0, work -> {
+            if (work.what().equals("files moved")) {
+                throw new StepStoppedException(StepStoppedException.Reason.DRAINING, "drained");
+            }
+        });
+        assertThatThrownBy(() -> Publication.ofJob(labels, jobs.storage(), jobs.config(), stopped))
+                .isInstanceOf(StepStoppedException.class);
+        return JournalEntry.allIn(DiskFiles.FAST, jobs.out())
+                .getFirst()
+                .commit(DiskFiles.FAST, jobs.out())
+                .orElseThrow();
+    }
+
+    private static FileSystem afterEachListing(ThrowingCallable action) {
+        return (FileSystem) Proxy.newProxyInstance(
+                FileSystem.class.getClassLoader(), new Class<?>[] {FileSystem.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(DiskFiles.FAST, arguments);
+                    if (method.getName().matches("list|walk|statFile")) {
+                        action.call();
+                    }
+                    return result;
+                });
+    }
+
+    private Map<Path, String> digests() throws IOException {
+        Map<Path, String> digests = new TreeMap<>();
+        for (Path file : FileTree.files(folder.resolve("out"))) {
+            digests.put(file, Sha256.of(file));
+        }
+        return digests;
     }
 
     @Test

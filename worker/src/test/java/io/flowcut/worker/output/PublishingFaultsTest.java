@@ -25,7 +25,6 @@ import io.flowcut.activities.corrections.CvatImport;
 import io.flowcut.activities.label.DatasetActivitiesImpl;
 import io.flowcut.activities.output.FrameNames;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.activities.testing.Activities;
@@ -327,10 +326,11 @@ class PublishingFaultsTest {
         }
     }
 
-    /** They are saved before anything else changes. */
+    /** Corrections and the copy of an earlier model are saved before anything else changes. */
     private static Map<String, String> withoutCorrections(Map<String, String> files) {
         Map<String, String> others = new TreeMap<>(files);
-        others.keySet().removeIf(name -> name.startsWith(OutputNames.CHECKED));
+        others.keySet()
+                .removeIf(name -> name.startsWith(OutputNames.CHECKED) || name.startsWith(OutputNames.EARLIER_MODELS));
         return others;
     }
 
@@ -480,10 +480,9 @@ class PublishingFaultsTest {
 
     private Runnable train() throws IOException {
         ModelPublisher publisher = new ModelPublisher(storage.artifacts());
-        OutputFolder output = new OutputFolder(storage.files(), out.uri());
-        publisher.publish(trained("model.json", "earlier.bin"), output);
+        publisher.publish(trained("model.json", "earlier.bin"), storage.files());
         PublishRequest request = trained("model.json", "weights.bin");
-        return () -> publisher.publish(request, output);
+        return () -> publisher.publish(request, storage.files());
     }
 
     /** A training whose model and checkpoint have files of some names. */

@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Jobs whose videos cost nothing. A file is only a number, and its one track lies where that number says. All else that a job does is real. */
 record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
@@ -76,8 +77,13 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
 
     /** Does all that a job does before it publishes. */
     StagedLabels stage(Path inputs, boolean append) {
+        return stage(inputs, !append, append, this::result);
+    }
+
+    /** @param labeller stands in for the steps that label a video */
+    StagedLabels stage(Path inputs, boolean replace, boolean append, Function<VideoSource, VideoResult> labeller) {
         LabelRequest asked =
-                new LabelRequest(List.of(inputs.toString()), out.uri(), Map.of(), Optional.empty(), !append, append);
+                new LabelRequest(List.of(inputs.toString()), out.uri(), Map.of(), Optional.empty(), replace, append);
         OpenedLabels opened = new LabellingOpener(
                         asked, "", new Preparation(storage, config, false, done -> {}, note -> {}))
                 .open(config.pipeline(), config.pipeline(), id -> {});
@@ -87,7 +93,7 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
         List<VideoSource> videos = new ArrayList<>();
         Preparation.forEachVideo(storage, request, videos::add);
         for (int i = 0; i < videos.size(); i++) {
-            outcomes.put(i, result(videos.get(i)));
+            outcomes.put(i, labeller.apply(videos.get(i)));
         }
         OutputRequest assembly =
                 new OutputRequest(request.name(), outcomes.flush(), request.config(), request.output());
@@ -116,6 +122,11 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
                 new int[0]);
         VideoInfo info =
                 new VideoInfo(source, digest(content), FRAMES, SIDE, SIDE, StoredJson.write(store, index), List.of());
+        return labelled(info, track(content));
+    }
+
+    VideoResult labelled(VideoInfo info, Track track) {
+        ArtifactStore store = storage.artifacts();
         ArtifactRef none = JsonLines.store(store, List.of());
         return VideoTracks.replace(
                 store,
@@ -132,7 +143,7 @@ record UnlabelledVideos(FlowCutConfig config, Storage storage, Location out) {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty()),
-                List.of(track(content)),
+                List.of(track),
                 MatchingConfig.DEFAULT,
                 Optional.empty());
     }

@@ -106,12 +106,6 @@ public final class AnyFiles implements FileSystem, AutoCloseable {
         of(from.location()).move(from, to);
     }
 
-    /** {@inheritDoc} Both lie on disks, or both in S3. */
-    @Override
-    public void replaceFolder(Location from, Location to, Moves moves) {
-        of(from).replaceFolder(from, to, moves);
-    }
-
     @Override
     public void delete(Collection<Location> files) {
         files.stream().findFirst().ifPresent(first -> of(first).delete(files));

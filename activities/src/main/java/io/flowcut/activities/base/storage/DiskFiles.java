@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileVisitResult;
@@ -20,16 +21,11 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -37,8 +33,6 @@ import org.apache.commons.lang3.function.FailableFunction;
 import org.apache.commons.lang3.function.FailableRunnable;
 import org.apache.commons.lang3.function.FailableSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Files on local and mounted disks. A file is written beside its place, under a name that is shown to nobody, and renamed. */
 public final class DiskFiles implements FileSystem {
@@ -47,8 +41,6 @@ public final class DiskFiles implements FileSystem {
 
     /** Its files outlive a power cut, which takes some milliseconds a file. */
     static final DiskFiles DURABLE = new DiskFiles(/* durable= */ true);
-
-    private static final Logger LOG = LoggerFactory.getLogger(DiskFiles.class);
 
     private static final String DRAFT = ".flowcut-";
     private static final Pattern DEVICE = Pattern.compile("dev=[0-9a-f]+,");
@@ -78,10 +70,6 @@ public final class DiskFiles implements FileSystem {
     /** Empty only where the file system says that nothing is there. {@link Files#exists} and its kin also say so after any error. */
     private static Optional<BasicFileAttributes> attributes(Location named, Path path, LinkOption... links) {
         return ifThere(named, path, () -> Files.readAttributes(path, BasicFileAttributes.class, links));
-    }
-
-    private static boolean exists(Location place) {
-        return attributes(place, path(place)).isPresent();
     }
 
     private static Entry entry(Path path, BasicFileAttributes attributes) {
@@ -257,66 +245,14 @@ public final class DiskFiles implements FileSystem {
         try {
             SharedFolders.create(Objects.requireNonNull(target.getParent()));
             rename(path(from), target);
+        } catch (AtomicMoveNotSupportedException e) {
+            // A folder of the target is a link to another disk.
+            copy(from, to);
+            delete(from);
         } catch (NoSuchFileException e) {
             throw failure(from, e);
         } catch (IOException e) {
             throw failure(to, e);
-        }
-    }
-
-    @Override
-    public void replaceFolder(Location from, Location to, Moves moves) {
-        if (!exists(from)) {
-            return;
-        }
-        // No folder can be renamed to one that holds something. After a kill the old one goes with what is around the
-        // source.
-        Location old = from.parent().resolve(DRAFT + UUID.randomUUID());
-        try {
-            if (exists(to)) {
-                move(to, old);
-            }
-            move(from, to);
-        } catch (FlowCutException e) {
-            // A bucket that is mounted renames no folder, and SMB none in which another client has a file open.
-            LOG.debug("the folder is replaced file by file: {}", e.getMessage());
-            replaceFileByFile(from, to, moves);
-        }
-        deleteAll(old);
-    }
-
-    /** The files keep their times, as they do in a folder that is renamed. */
-    private void replaceFileByFile(Location from, Location to, Moves moves) {
-        if (!isFolder(from)) {
-            // The rename has had its effect, although it has failed.
-            return;
-        }
-        Set<String> names = new HashSet<>();
-        walk(from, file -> {
-            names.add(file.location().in(from));
-            Location target = to.resolve(file.location().in(from));
-            copy(file.location(), target);
-            at(target, () -> Files.setLastModifiedTime(path(target), FileTime.from(file.modified())));
-            moves.moved();
-        });
-        deleteAllBut(names, to, to);
-    }
-
-    /** @param names the paths of the files that stay, below {@code root} */
-    private void deleteAllBut(Set<String> names, Location root, Location folder) {
-        List<Entry> entries = new ArrayList<>();
-        list(folder, entries::add);
-        for (Entry entry : entries) {
-            if (entry.folder() && !Files.isSymbolicLink(path(entry.location()))) {
-                deleteAllBut(names, root, entry.location());
-            } else if (!names.contains(entry.location().in(root))) {
-                delete(entry.location());
-            }
-        }
-        entries.clear();
-        list(folder, entries::add);
-        if (entries.isEmpty()) {
-            deleteAll(folder);
         }
     }
 

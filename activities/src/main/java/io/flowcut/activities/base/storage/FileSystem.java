@@ -133,26 +133,6 @@ public interface FileSystem {
         move(from.location(), to);
     }
 
-    /**
-     * Gives a folder the content of another one, and nothing else. A call that failed can be repeated: the source is either gone
-     * at once, and nothing changes without one, or it stays whole for its owner to delete.
-     */
-    void replaceFolder(Location from, Location to, Moves moves);
-
-    /** Follows {@link #replaceFolder} where it moves files one by one. */
-    interface Moves {
-        /** Called after each file, by any thread. */
-        void moved();
-
-        /** Says that the source with this URI is in place, and all before it. */
-        default void finishedUpTo(String source) {}
-
-        /** What an earlier call with the same sources said last. This call goes on from there. */
-        default Optional<String> finished() {
-            return Optional.empty();
-        }
-    }
-
     /** Deletes files; those that are not there do not matter. */
     void delete(Collection<Location> files);
 
@@ -160,6 +140,7 @@ public interface FileSystem {
         delete(List.of(file));
     }
 
+    /** Deletes a folder with all that is in it, which is right only for a folder in which users keep nothing. */
     void deleteAll(Location folder);
 
     /**

@@ -49,6 +49,12 @@ public final class OutputNames {
     /** In that folder: the weights of the round before, which the training started from. */
     public static final String WARM_START = "start";
 
+    /** Files that a person had changed or added where FlowCut had to write. Its numbered folders keep several versions of one file apart. */
+    public static final String SET_ASIDE = "set-aside";
+
+    /** In the folder of a training run: the finished models that later runs have replaced. */
+    public static final String EARLIER_MODELS = "earlier";
+
     /** The program's own folder. */
     public static final String OWN = ".flowcut";
 
@@ -78,8 +84,17 @@ public final class OutputNames {
 
     /** What was exported to the folder, a name a line. */
     public static final String EXPORTS = OWN + "/exports";
-    /** Which result each file belongs to that is not a label, such as an export, a dataset or a model. */
+    /** The records of the files that FlowCut wrote and that are not labels, such as exports, datasets and models. */
     public static final String WRITTEN = OWN + "/written.json";
+
+    /** A folder with the records of the files of the labels. */
+    public static final String WRITTEN_LABELS = OWN + "/written";
+
+    /** Exports, datasets and models that are not in their places yet. */
+    public static final String DRAFTS = OWN + "/drafts";
+
+    /** The names of the videos whose frames were exported to the folder, one a line. */
+    public static final String EXPORTED_VIDEOS = OWN + "/exported-videos";
 
     /** A file for the job that owns the folder now, and for each that is asking for it. */
     public static final String CLAIMS = OWN + "/claims";

@@ -3,6 +3,7 @@ package io.flowcut.activities.base.storage;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -38,6 +39,9 @@ public final class OwnOutputs {
     public static Set<String> among(FileSystem files, Location folder, Collection<String> names) {
         boolean marked = names.contains(OutputNames.OWN);
         Set<String> own = new HashSet<>(marked ? exports(files, folder) : Set.of());
+        if (marked) {
+            own.add(OutputNames.SET_ASIDE);
+        }
         boolean run = names.contains(OutputNames.SUMMARY)
                 || (marked && names.stream().anyMatch(OF_RUNS::contains) && !hasOnlyExports(files, folder));
         for (String name : names) {
@@ -60,7 +64,8 @@ public final class OwnOutputs {
                 folder.resolve(OutputNames.OWN),
                 entry -> paths.add(entry.location().in(folder)));
         return !paths.isEmpty()
-                && Set.of(OutputNames.EXPORTS, OutputNames.WRITTEN).containsAll(paths);
+                && Set.of(OutputNames.EXPORTS, OutputNames.WRITTEN, OutputNames.DRAFTS, OutputNames.EXPORTED_VIDEOS)
+                        .containsAll(paths);
     }
 
     private static Set<String> exports(FileSystem files, Location folder) {
@@ -72,15 +77,16 @@ public final class OwnOutputs {
     /**
      * Remembers what is exported to a folder, as far as it could be taken for an input: folders, images and videos.
      *
-     * @param path of a file in the folder, with {@code /} between its parts
+     * @param paths of files in the folder, with {@code /} between their parts
      */
-    public static synchronized void exported(FileSystem files, Location folder, String path) {
-        String name = StringUtils.substringBefore(path, '/');
-        if (name.equals(path) && !IMAGE_OR_VIDEO.matcher(name).find()) {
-            return;
-        }
-        Set<String> names = new TreeSet<>(exports(files, folder));
-        if (names.add(name)) {
+    public static synchronized void exported(FileSystem files, Location folder, Collection<String> paths) {
+        List<String> added = paths.stream()
+                .filter(path ->
+                        path.contains("/") || IMAGE_OR_VIDEO.matcher(path).find())
+                .map(path -> StringUtils.substringBefore(path, '/'))
+                .toList();
+        Set<String> names = new TreeSet<>(added.isEmpty() ? Set.of() : exports(files, folder));
+        if (names.addAll(added)) {
             byte[] lines = (String.join("\n", names) + "\n").getBytes(StandardCharsets.UTF_8);
             files.write(folder.resolve(OutputNames.EXPORTS), out -> out.write(lines));
         }

@@ -35,10 +35,15 @@ public final class Parallel {
 
     /** For calls to one place: many at a time in S3, and in order on a disk, where nothing is waited for. */
     public static <T> void forEach(Location place, Collection<T> items, Consumer<T> action) {
+        forEach(place, REQUESTS, items, action);
+    }
+
+    /** Like {@link #forEach(Location, Collection, Consumer)}, with a limit for work that makes many requests itself. */
+    public static <T> void forEach(Location place, int most, Collection<T> items, Consumer<T> action) {
         if (place.path().isPresent() || items.size() < 2) {
             items.forEach(action);
         } else {
-            forEach(REQUESTS, items, action);
+            forEach(most, items, action);
         }
     }
 

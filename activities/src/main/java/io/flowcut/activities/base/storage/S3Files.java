@@ -1,27 +1,18 @@
 package io.flowcut.activities.base.storage;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
-import com.google.common.collect.Maps;
-import com.google.common.collect.PeekingIterator;
 import io.flowcut.activities.base.storage.StorageListener.Quantity;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,13 +31,10 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Files in S3, an object each; a folder is what the keys of objects start with. */
 final class S3Files implements FileSystem {
-    /** Files that are copied or deleted before the next ones are looked at. */
+    /** Files that are deleted before the next ones are looked at. */
     static final int PAGE = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(S3Files.class);
-
-    private static final Comparator<String> KEY_ORDER =
-            Comparator.comparing(key -> key.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
     private final S3Connection connection;
     private final S3Client client;
@@ -131,13 +119,6 @@ final class S3Files implements FileSystem {
     @Override
     public void walk(Location folder, Consumer<Entry> found) {
         entries(folder, listing(folder)).forEachRemaining(found);
-    }
-
-    /** All files below a folder, or those after one path in it. */
-    private Iterator<Entry> filesAfter(Optional<String> path, Location folder) {
-        return entries(
-                folder,
-                listing(folder).startAfter(path.map(prefix(folder)::concat).orElse(null)));
     }
 
     private Iterator<Entry> entries(Location folder, ListObjectsV2Request.Builder request) {
@@ -335,69 +316,6 @@ final class S3Files implements FileSystem {
     public void move(Entry from, Location to) {
         copy(from, to);
         delete(from.location());
-    }
-
-    /**
-     * {@inheritDoc} Nothing can be renamed in S3: each file is replaced at once, the set of them is not. S3 lists keys in order, so both folders are
-     * gone through side by side, and memory holds a page of each.
-     */
-    @Override
-    public void replaceFolder(Location from, Location to, Moves moves) {
-        String below = from.uri() + "/";
-        Optional<String> finished =
-                moves.finished().filter(uri -> uri.startsWith(below)).map(uri -> uri.substring(below.length()));
-        Iterator<List<Entry>> pages = Iterators.partition(filesAfter(finished, from), PAGE);
-        PeekingIterator<Entry> targets = Iterators.peekingIterator(filesAfter(finished, to));
-        boolean ordered = true;
-        while (pages.hasNext()) {
-            List<Entry> page = pages.next();
-            Map<String, Entry> sources =
-                    Maps.uniqueIndex(page, source -> source.location().in(from));
-            String last = page.getLast().location().in(from);
-            Set<Entry> missing = new LinkedHashSet<>(page);
-            List<Location> others = new ArrayList<>();
-            while (targets.hasNext()) {
-                Entry target = Objects.requireNonNull(targets.peek());
-                if (pages.hasNext() && KEY_ORDER.compare(target.location().in(to), last) > 0) {
-                    break;
-                }
-                targets.next();
-                Entry source = sources.get(target.location().in(to));
-                if (source == null) {
-                    others.add(target.location());
-                } else if (hasSameETag(source, target)) {
-                    missing.remove(source);
-                }
-                if (others.size() == PAGE) {
-                    deleteWithoutSource(others, from, to);
-                    others.clear();
-                }
-            }
-            Parallel.forEach(to, missing, source -> {
-                copy(source, to.resolve(source.location().in(from)));
-                moves.moved();
-            });
-            deleteWithoutSource(others, from, to);
-            // A service that lists in another order cannot go on after a key.
-            ordered &= page.size() == PAGE && Comparators.isInOrder(sources.keySet(), KEY_ORDER);
-            if (ordered) {
-                moves.finishedUpTo(below + last);
-            }
-        }
-    }
-
-    /** Under SSE-KMS a copy has another ETag than its source, and is then made again. */
-    private static boolean hasSameETag(Entry one, Entry other) {
-        return !unquoted(one.stamp()).isEmpty() && one.stamp().equals(other.stamp());
-    }
-
-    /** Each is asked for, since a service that lists in another order must not cost a file. */
-    private void deleteWithoutSource(List<Location> targets, Location from, Location to) {
-        Parallel.forEach(to, targets, target -> {
-            if (object(from.resolve(target.in(to))).isEmpty()) {
-                deleteOne(target);
-            }
-        });
     }
 
     /** Some services put ETags in quotes in one answer and not in another, and some give none. */

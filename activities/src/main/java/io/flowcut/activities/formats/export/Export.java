@@ -5,8 +5,6 @@ import static io.flowcut.workflows.error.FlowCutException.badInput;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.base.storage.OwnOutputs;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -20,8 +18,8 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
@@ -30,7 +28,7 @@ import java.util.function.ToLongFunction;
  * @param target a file or a folder, as the user named it
  * @param every frames from one keyframe or page to the next, in formats that consist of tracks
  * @param notes what the format could not hold, a line each
- * @param written the paths of the files in the target folder, or in the folder of the target file
+ * @param output gives the folder that receives the files which are meant for a folder
  */
 public record Export(
         LabelledDataset dataset,
@@ -42,8 +40,7 @@ public record Export(
         Progress progress,
         PolygonLoss loss,
         List<String> notes,
-        Set<String> written) {
-    private static final String STAGING = OutputNames.OWN + "/export";
+        Function<Location, OutputFolder> output) {
 
     /** Opens the frames of the dataset for as long as a format reads them. */
     public interface Images {
@@ -79,11 +76,16 @@ public record Export(
                 (done, total) -> {},
                 new PolygonLoss(),
                 new ArrayList<>(),
-                ConcurrentHashMap.newKeySet());
+                folder -> new OutputFolder(files, folder.uri()));
     }
 
     public Export showing(Progress shown) {
-        return new Export(dataset, files, target, every, table, images, shown, loss, notes, written);
+        return new Export(dataset, files, target, every, table, images, shown, loss, notes, output);
+    }
+
+    /** The same export, whose files go to a draft of their folder. */
+    Export into(OutputFolder draft) {
+        return new Export(dataset, files, target, every, table, images, progress, loss, notes, folder -> draft);
     }
 
     /** The target, with an absolute path if it is on a disk. */
@@ -99,12 +101,12 @@ public record Export(
 
     /** The target as a folder. */
     OutputFolder folder() {
-        return OutputFolder.ofExports(files, out()).telling(written::add);
+        return output.apply(out());
     }
 
     /** The folder that the target lies in. */
     OutputFolder around() {
-        return OutputFolder.ofExports(files, target.parent()).telling(written::add);
+        return output.apply(target.parent());
     }
 
     void note(String line) {
@@ -160,39 +162,9 @@ public record Export(
         }
     }
 
-    /**
-     * The target is a folder. The export is staged, and each of its folders then replaces an earlier one as a whole, since earlier images would pass for a
-     * part of it.
-     */
+    /** The target is a folder with images. */
     long toImageFolder(FolderWriter writer) {
-        Location out = out();
-        Location staging = out.resolve(STAGING);
-        return images.with(opened -> {
-            // A killed export may have left it.
-            files.deleteAll(staging);
-            try {
-                Set<String> staged = ConcurrentHashMap.newKeySet();
-                OutputFolder folder = new OutputFolder(files, staging.uri()).telling(staged::add);
-                long objects = inParallel(pipeline -> writer.write(opened, pipeline, folder));
-                written.addAll(staged);
-                List<FileSystem.Entry> entries = new ArrayList<>();
-                files.list(staging, entries::add);
-                entries.forEach(entry -> publish(entry, out));
-                return objects;
-            } finally {
-                files.deleteAll(staging);
-            }
-        });
-    }
-
-    private void publish(FileSystem.Entry staged, Location out) {
-        String name = staged.location().name();
-        OwnOutputs.exported(files, out, staged.folder() ? name + "/" : name);
-        if (staged.folder()) {
-            files.replaceFolder(staged.location(), out.resolve(name), () -> {});
-        } else {
-            files.move(staged, out.resolve(name));
-        }
+        return images.with(opened -> inParallel(pipeline -> writer.write(opened, pipeline, folder())));
     }
 
     boolean hasIgnoredPixels() {

@@ -1,11 +1,14 @@
 package io.flowcut.activities.formats.export;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OwnOutputs;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.output.OverwriteGuard;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The paths that an export will write, which are known before it begins, so that the {@link OverwriteGuard} can refuse it at once. A file belongs to the export of one source in one
@@ -46,15 +49,37 @@ public final class ExportTarget {
                 });
     }
 
-    /** Writes the export like {@link ExportFormat#write}, unless the guard refuses it, and removes what is left of an earlier one. */
-    public long write(boolean replace) {
-        return new OverwriteGuard(export.files(), folder, replace).write(results, export.written(), earlier -> {
-            long objects = format.write(export);
-            if (folder.equals(export.target())) {
-                EarlierExports.clear(export, earlier);
+    /**
+     * Writes the export like {@link ExportFormat#write}, unless the guard refuses it, and removes what is left of an earlier one.
+     *
+     * @param expired the videos that the export leaves out because their files are gone
+     */
+    public long write(boolean replace, Set<String> expired) {
+        OverwriteGuard guard = new OverwriteGuard(export.files(), folder, replace);
+        EarlierExports earlier = new EarlierExports(export, folder, expired);
+        // The formats that take a whole folder are those with frames.
+        boolean hasFrames = results.containsKey("");
+        if (hasFrames) {
+            guard.requireOwn(results);
+            guard.requireKept(earlier::lostFrames);
+        }
+        Set<String> written = new HashSet<>();
+        long objects = guard.write(results, earlier::isOfExpiredVideo, draft -> {
+            long count = format.write(export.into(draft));
+            written.addAll(draft.paths());
+            OwnOutputs.exported(export.files(), folder, written);
+            if (hasFrames) {
+                earlier.addVideos();
             }
-            return objects;
+            return count;
         });
+        if (hasFrames) {
+            earlier.forgetOtherVideos();
+        }
+        if (folder.equals(export.target())) {
+            earlier.noteOtherFiles(written);
+        }
+        return objects;
     }
 
     private Map<String, String> tables() {

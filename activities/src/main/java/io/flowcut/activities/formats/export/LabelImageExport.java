@@ -114,8 +114,6 @@ final class LabelImageExport {
     private int writeResult(int[] frames, FramePipeline pipeline, OutputFolder output) {
         String folder = video.fileName() + "_RES";
         String name = "mask%0" + Math.max(3, String.valueOf(frames.length).length()) + "d.tif";
-        // The masks of an earlier export would pass for further frames.
-        output.keepOnly(folder, file -> !file.matches("mask\\d+\\.tif"));
         Map<Integer, Piece> pieces = new TreeMap<>();
         Map<Integer, Piece> latest = new HashMap<>();
         for (int t = 0; t < frames.length; t++) {

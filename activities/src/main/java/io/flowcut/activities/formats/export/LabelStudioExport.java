@@ -203,7 +203,7 @@ final class LabelStudioExport {
                 }
                 pipeline.finish();
             }
-            output.copy(mp4, "videos/" + name + ".mp4");
+            output.copy(Location.of(mp4), "videos/" + name + ".mp4");
         }
     }
 

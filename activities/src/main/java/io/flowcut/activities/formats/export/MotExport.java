@@ -175,9 +175,6 @@ final class MotExport {
                 !names.equals(classNames.implied()) || !dataset.classNames().isEmpty();
         if (folder && named) {
             export.folder().write(MotClassNames.FILE, String.join("\n", names) + "\n");
-        } else if (folder) {
-            // Those of an earlier export would name these tracks.
-            export.folder().delete(MotClassNames.FILE);
         } else if (named && !used.isEmpty()) {
             export.note(used.stream()
                     .map(number -> number + " is " + names.get(number - 1))

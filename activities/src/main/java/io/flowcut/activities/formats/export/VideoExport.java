@@ -1,5 +1,6 @@
 package io.flowcut.activities.formats.export;
 
+import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
@@ -51,7 +52,7 @@ final class VideoExport {
                 }
                 pipeline.finish();
             }
-            output.copy(mp4, file);
+            output.copy(Location.of(mp4), file);
         }
         return seen.count();
     }

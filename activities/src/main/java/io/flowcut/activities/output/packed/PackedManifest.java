@@ -160,7 +160,7 @@ public record PackedManifest(
         return batches;
     }
 
-    static boolean isPart(String path) {
+    public static boolean isPart(String path) {
         return PART.matcher(path).matches();
     }
 

@@ -6,9 +6,9 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.trained.ClipSource;
-import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.training.run.DatasetReader;
 import io.flowcut.activities.training.run.TrainingBackend;
+import io.flowcut.activities.training.run.TrainingFolder;
 import io.flowcut.mlflow.Pushed;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent.ArtifactLogged;
@@ -140,8 +140,10 @@ public record TrainingTracker(
     /** Makes the folder of the model one that MLflow loads, whether or not a server ever hears of it. */
     private void writeMlflowModel(TrainingRequest training, TrainingState state, RoundResult best) {
         try (ClipSource clips = backend.clips(state.first().uri(), training.config())) {
-            new MlflowModel(clips.inference(training.config().network()), best, clips.classes(), terms(training))
-                    .write(new OutputFolder(files, training.output()), clips.clip(0));
+            MlflowModel model = new MlflowModel(
+                    clips.inference(training.config().network()), best, clips.classes(), terms(training));
+            new TrainingFolder(files, Location.of(training.output()))
+                    .addToModel(draft -> model.write(draft, clips.clip(0)));
         }
     }
 

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * Writes what a training made into its output folder: {@code model/} (what prediction loads), {@code curves/round-N.csv}
@@ -57,10 +56,14 @@ public record ModelPublisher(ArtifactStore store) {
     }
 
     /** Writes everything; returns the URI of the model's folder. */
-    public String publish(PublishRequest request, OutputFolder output) {
+    public String publish(PublishRequest request, FileSystem files) {
         RoundResult best = request.rounds().get(request.best() - 1);
-        // It goes first and comes last: what lies beside it belongs to it.
-        output.delete(SUMMARY);
+        new TrainingFolder(files, Location.of(request.output()))
+                .publish(best.model().files(), draft -> write(request, best, draft));
+        return request.output() + (request.output().endsWith("/") ? "" : "/") + "model/";
+    }
+
+    private void write(PublishRequest request, RoundResult best, OutputFolder output) {
         copy(new StoredFolder(store).files(best.model().files()), output, "model");
         for (RoundResult round : request.rounds()) {
             List<Curve.Point> points = Curve.of(store, Optional.of(round.curve()), round.last());
@@ -81,18 +84,15 @@ public record ModelPublisher(ArtifactStore store) {
         Summary summary = new Summary(
                 FORMAT_VERSION, request.name(), request.workflowId(), request.best(), request.rounds(), config);
         output.write(SUMMARY, out -> out.write(Json.READABLE.writeValueAsBytes(summary)));
-        return request.output() + (request.output().endsWith("/") ? "" : "/") + "model/";
     }
 
-    /** Writes a folder; no file of an earlier training stays in it. */
     private void copy(List<StoredFile> files, OutputFolder output, String folder) {
-        output.tidy(folder);
+
         files.forEach(file -> output.write(folder + "/" + file.name(), out -> {
             try (InputStream in = store.open(file.artifact())) {
                 in.transferTo(out);
             }
         }));
-        output.keepOnly(folder, files.stream().map(StoredFile::name).collect(Collectors.toSet())::contains);
     }
 
     /** A line a step; a cell is empty where nothing was measured. */

@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
@@ -51,7 +52,12 @@ public record CollectionSample(List<Part> parts, List<Nearest> videos) {
     }
 
     public void write(FileSystem files, Location output) {
-        files.write(output.resolve(OutputNames.SAMPLE), out -> out.write(Json.readable(this)));
+        OverwriteGuard.update(
+                files,
+                output,
+                OutputNames.SAMPLE,
+                List.of(),
+                draft -> draft.write(OutputNames.SAMPLE, Json.readable(this)));
     }
 
     /** How many have chosen its parts. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.activities.testing.S3Server;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,16 +38,19 @@ class DirectoryBucketTest {
         Location root = Location.of("s3://" + BUCKET);
         try (AnyFiles files = new AnyFiles(
                 S3Server.options("", "http://127.0.0.1:" + server.getAddress().getPort(), 0, folder))) {
-            for (String key : List.of("masks/a", "masks/b", "masks/d", "staging/a", "staging/c", "staging/d")) {
-                files.write(root.resolve(key), out -> out.write(key.getBytes(UTF_8)));
+            for (String version : List.of("abd", "acd")) {
+                OverwriteGuard.update(
+                        files,
+                        root,
+                        "masks",
+                        List.of("masks"),
+                        draft -> version.chars().forEach(name -> draft.write("masks/" + (char) name, version)));
             }
-            files.replaceFolder(root.resolve("staging"), root.resolve("masks"), () -> {});
         } finally {
             server.stop(0);
         }
 
-        assertThat(objects.headMap("staging"))
-                .isEqualTo(Map.of("masks/a", "staging/a", "masks/c", "staging/c", "masks/d", "staging/d"));
+        assertThat(objects.tailMap("masks")).isEqualTo(Map.of("masks/a", "acd", "masks/c", "acd", "masks/d", "acd"));
     }
 
     private void answer(HttpExchange exchange) throws IOException {
@@ -75,6 +79,7 @@ class DirectoryBucketTest {
         } else if (exchange.getRequestMethod().equals("DELETE")) {
             objects.remove(key);
         } else if (objects.containsKey(key)) {
+            body = exchange.getRequestMethod().equals("GET") ? objects.get(key) : "";
             exchange.getResponseHeaders()
                     .set("Content-Length", Integer.toString(objects.get(key).length()));
             exchange.getResponseHeaders().set("Last-Modified", "Thu, 01 Jan 1970 00:00:00 GMT");

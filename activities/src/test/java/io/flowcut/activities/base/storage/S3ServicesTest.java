@@ -2,8 +2,8 @@ package io.flowcut.activities.base.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.output.RecordedFiles;
 import io.flowcut.activities.testing.CompatibleS3;
 import io.flowcut.activities.testing.FaultyProxy;
 import io.flowcut.activities.testing.S3Server;
@@ -11,12 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -66,7 +61,8 @@ class S3ServicesTest {
             write(files, "staging/annotations.json", "new");
 
             files.delete(ROOT.resolve("run.json"));
-            files.replaceFolder(ROOT.resolve("staging/masks"), ROOT.resolve("masks"), () -> {});
+            files.move(ROOT.resolve("staging/masks/new.png"), ROOT.resolve("masks/new.png"));
+            files.delete(ROOT.resolve("masks/old.png"));
             files.move(ROOT.resolve("staging/annotations.json"), ROOT.resolve("annotations.json"));
             files.deleteAll(ROOT.resolve("staging"));
 
@@ -94,75 +90,20 @@ class S3ServicesTest {
     }
 
     @Test
-    @Tag("slow")
-    void publishingGoesOnAtItsCursorWhereETagsAreNoDigests() throws Exception {
-        int all = S3Files.PAGE + 3;
-        AtomicInteger copied = new AtomicInteger();
+    void publishedFilesAreRecognisedWhereETagsAreNoDigests() throws Exception {
         try (FaultyProxy kms = withOtherETagsInStaging();
                 AnyFiles files = new AnyFiles(S3Server.options("", kms.endpoint(), 1, folder))) {
-            Parallel.forEach(
-                    ROOT,
-                    IntStream.range(0, all).boxed().toList(),
-                    i -> write(files, "staging/masks/" + i + ".png", "new"));
-            write(files, "masks/earlier.png", "old");
-            Consumer<FileSystem.Moves> publish =
-                    moves -> files.replaceFolder(ROOT.resolve("staging/masks"), ROOT.resolve("masks"), moves);
-            FileSystem.Moves lostAfterAPage = new FileSystem.Moves() {
-                private Optional<String> cursor = Optional.empty();
-
-                @Override
-                public void moved() {
-                    if (copied.incrementAndGet() > S3Files.PAGE) {
-                        throw new CancellationException();
-                    }
-                }
-
-                @Override
-                public void finishedUpTo(String source) {
-                    cursor = Optional.of(source);
-                }
-
-                @Override
-                public Optional<String> finished() {
-                    return cursor;
-                }
-            };
-            assertThatThrownBy(() -> publish.accept(lostAfterAPage)).isInstanceOf(CancellationException.class);
-
-            copied.set(0);
-            publish.accept(lostAfterAPage);
-            assertThat(copied).hasValue(3);
-            assertThat(server.keys("job/masks/")).hasSize(all).doesNotContain("job/masks/earlier.png");
-
-            write(files, "masks/0.png", "odd");
-            publish.accept(() -> {});
-            assertThat(read(files, "masks/0.png")).isEqualTo("new");
-            files.deleteAll(ROOT.resolve("staging"));
-            assertThat(server.keys("job/")).hasSize(all);
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void publishingRemovesEarlierFilesBeforeBetweenAndAfterThePagesOfNewOnes() throws Exception {
-        List<String> fresh = IntStream.range(0, S3Files.PAGE + 2)
-                .mapToObj(i -> "masks/b/" + (1000 + 2 * i))
-                .toList();
-        int lastOfPage = 1000 + 2 * (S3Files.PAGE - 1);
-        try (AnyFiles files = new AnyFiles(server.options("", folder))) {
-            Parallel.forEach(ROOT, fresh, name -> write(files, "staging/" + name, "new"));
-            for (String name : List.of(
-                    "a/1", "b/1001", "b/" + lastOfPage, "b/" + (lastOfPage + 1), "b/" + (lastOfPage + 2), "c/1")) {
-                write(files, "masks/" + name, "old");
+            Location staging = ROOT.resolve("staging");
+            for (String version : List.of("old", "new")) {
+                write(files, "staging/masks/0.png", version);
+                RecordedFiles recorded = RecordedFiles.in(files, ROOT);
+                recorded.expect(RecordedFiles.stagedIn(files, staging, staging), path -> version);
+                recorded.put(List.of("masks/0.png"));
+                recorded.finish();
             }
 
-            files.replaceFolder(ROOT.resolve("staging/masks"), ROOT.resolve("masks"), () -> {});
-
-            assertThat(server.keys("job/masks/"))
-                    .map(key -> key.substring("job/".length()))
-                    .isEqualTo(fresh);
-            assertThat(read(files, "masks/b/" + lastOfPage)).isEqualTo("new");
-            assertThat(read(files, "masks/b/" + (lastOfPage + 2))).isEqualTo("new");
+            assertThat(read(files, "masks/0.png")).isEqualTo("new");
+            assertThat(server.keys("job/")).containsExactlyInAnyOrder("job/masks/0.png", "job/" + OutputNames.WRITTEN);
         }
     }
 

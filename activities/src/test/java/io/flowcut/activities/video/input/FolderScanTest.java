@@ -3,9 +3,10 @@ package io.flowcut.activities.video.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.OwnOutputs;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.Pictures;
@@ -76,10 +77,12 @@ class FolderScanTest {
     @Test
     void exportsInAnInputFolderAreNoInputs() throws Exception {
         Path clip = TestVideo.h264("mp4", 96, 64).write(folder.resolve("clip.mp4"), 3);
-        OutputFolder.ofExports(folder).copy(clip, "labelled.mp4");
-        OutputFolder.ofExports(folder).write("davis/clip/00000.png", Files.readAllBytes(frame("x/0.png")));
-        OutputFolder yolo = OutputFolder.ofExports(folder.resolve("yolo"));
-        yolo.write("images/train/clip_0.png", Files.readAllBytes(frame("x/0.png")));
+        Files.copy(clip, folder.resolve("labelled.mp4"));
+        frame("x/0.png");
+        frame("davis/clip/00000.png");
+        frame("yolo/images/train/clip_0.png");
+        OwnOutputs.exported(DiskFiles.FAST, Location.of(folder), List.of("labelled.mp4", "davis/clip/00000.png"));
+        OwnOutputs.exported(DiskFiles.FAST, Location.of(folder.resolve("yolo")), List.of("images/train/clip_0.png"));
         assertThat(ids()).containsExactly("clip", "x");
     }
 

@@ -49,7 +49,7 @@ public record AssemblyJob(List<String> labels, String name, boolean replace) imp
         AssemblyOpener opener = new AssemblyOpener(asked);
         AssemblyRequest opened = opener.request();
         session.admission().claim(WorkflowIds.assembly(opened), JobKind.ASSEMBLING);
-        opener.reserve(opened, session.storage().files());
+        opener.admit(opened, session.storage().files());
         WorkflowOptions shown = Submission.shown(
                 WorkflowIds.assembly(opened),
                 "Assemble the training dataset",

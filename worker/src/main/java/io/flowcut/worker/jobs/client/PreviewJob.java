@@ -8,6 +8,7 @@ import io.flowcut.activities.propose.prompts.PromptSheet;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.worker.jobs.inputs.Preparation;
+import io.flowcut.worker.output.Journal;
 import io.flowcut.worker.output.LabelsAtRisk;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.error.ErrorType;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public record PreviewJob(LabelJob whole) implements Job<PreviewJob.Previewed> {
     private static final Logger LOG = LoggerFactory.getLogger(PreviewJob.class);
 
+    private static final String RESULT = "preview";
     private static final int SAMPLED = 3;
     private static final double SECONDS = 3;
     private static final int FEWEST_FRAMES = 16;
@@ -52,7 +54,7 @@ public record PreviewJob(LabelJob whole) implements Job<PreviewJob.Previewed> {
         Preparation preparation = session.preparation();
         FileSystem files = session.storage().files();
         Location output = session.output().place();
-        reserve(files, output);
+        requireFree(files, output);
         Preparation.Inputs inputs = preparation.resolve(whole.inputs(), config, new KnownVideos());
         Preparation.Prepared found = preparation.withPrompts(inputs, config);
         found.keepSummaries(files, output);
@@ -82,10 +84,12 @@ public record PreviewJob(LabelJob whole) implements Job<PreviewJob.Previewed> {
         chosen.addAll(refused);
         // Before the labelling, which it may make needless.
         Location drawn = output.resolve(OutputNames.PROMPTS_SHEET);
-        if (sheet.isEmpty()) {
-            files.delete(drawn);
-        } else {
-            files.write(drawn, out -> out.write(sheet.png()));
+        OverwriteGuard.update(files, output, RESULT, List.of(OutputNames.PROMPTS_SHEET), draft -> {
+            if (!sheet.isEmpty()) {
+                draft.write(OutputNames.PROMPTS_SHEET, sheet.png());
+            }
+        });
+        if (!sheet.isEmpty()) {
             session.notes().accept("the prompts on their frames: " + drawn);
         }
         Instant submitted = Instant.now();
@@ -99,16 +103,14 @@ public record PreviewJob(LabelJob whole) implements Job<PreviewJob.Previewed> {
         });
     }
 
-    /** A preview replaces the one before. Unlike other outputs of a job, previews record no ids of videos. */
-    private void reserve(FileSystem files, Location output) {
-        List<String> paths = new ArrayList<>(LabelsAtRisk.FILES);
-        paths.addAll(List.of(OutputNames.MASKS, OutputNames.PROMPTS_SHEET));
-        boolean labelled = files.isFile(output.resolve(OutputNames.VIDEO_IDS));
+    /** A preview replaces the one before, also one that was stopped. Unlike other outputs of a job, previews record no ids of videos. */
+    private void requireFree(FileSystem files, Location output) {
         OverwriteGuard guard = new OverwriteGuard(files, output, whole.replace());
-        if (labelled) {
-            guard.requireAbsent(paths);
+        boolean labelled = files.isFile(output.resolve(OutputNames.VIDEO_IDS));
+        if (labelled || !(files.isFile(output.resolve(OutputNames.JOB)) || Journal.isIn(files, output))) {
+            guard.requireAbsent(LabelsAtRisk.FILES);
+            guard.requireOwn(Map.of(OutputNames.PROMPTS_SHEET, RESULT));
         }
-        guard.reserve("preview", paths, /* own= */ files.isFile(output.resolve(OutputNames.JOB)));
     }
 
     private static List<VideoSource> spread(List<VideoSource> videos, int most) {

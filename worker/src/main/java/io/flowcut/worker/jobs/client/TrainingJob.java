@@ -36,7 +36,7 @@ public record TrainingJob(
     public Submission<TrainingResult> submission(JobSession session) {
         TrainingRequest opened = open(session);
         session.admission().claim(WorkflowIds.training(opened), JobKind.TRAINING);
-        TrainingOpener.reserve(opened, replace, session.storage().files());
+        TrainingOpener.admit(opened, replace, session.storage().files());
         TrainRequest asked = new TrainRequest(
                 opened.dataset(),
                 opened.output(),

@@ -3,12 +3,10 @@ package io.flowcut.worker.jobs.opening;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
 import io.flowcut.activities.assembly.ClassChoice;
-import io.flowcut.activities.assembly.VideoEvidence;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.OutputNames;
-import io.flowcut.activities.output.OverwriteGuard;
+import io.flowcut.activities.output.DatasetFolder;
 import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.jobs.inputs.Places;
@@ -26,19 +24,6 @@ import java.util.stream.Collectors;
 
 /** Opens the request of an assembly, for a command and for a worker alike. */
 public record AssemblyOpener(AssembleRequest asked) {
-    private static final String DESCRIPTION = "dataset.json";
-
-    private static final String VIDEOS = "videos.jsonl";
-
-    private static final List<String> FILES = List.of(
-            DESCRIPTION,
-            "train.json",
-            "val.json",
-            VIDEOS,
-            "statistics.json",
-            "README.md",
-            VideoEvidence.FILE,
-            OutputNames.PSEUDO_LABELS);
 
     /** Reads the request on a worker, which refuses places that other workers would not find. */
     public Opening<AssemblyRequest> read(FileSystem files) {
@@ -48,7 +33,7 @@ public record AssemblyOpener(AssembleRequest asked) {
                 .toList();
         ClassChoice.file(config()).ifPresent(Places::requireShared);
         AssemblyConfig config = ClassChoice.read(config(), files);
-        return new Opening<>(output, () -> reserve(request(labels, config), files));
+        return new Opening<>(output, () -> admit(request(labels, config), files));
     }
 
     /** The request of a command. Its labels keep their spelling, on which the id of its job depends. */
@@ -57,17 +42,19 @@ public record AssemblyOpener(AssembleRequest asked) {
     }
 
     /** Refuses to write over anything but a dataset of the same labels, or of some of them. It is called once the job owns its output folder. */
-    public AssemblyRequest reserve(AssemblyRequest request, FileSystem files) {
+    public AssemblyRequest admit(AssemblyRequest request, FileSystem files) {
         Location folder = Location.of(request.output());
         Set<Location> sources = request.labels().stream().map(Output::root).collect(Collectors.toSet());
-        boolean grows = files.read(folder.resolve(DESCRIPTION))
+        List<Location> earlier = files.read(folder.resolve(DatasetFolder.DESCRIPTION))
                 .map(AssemblyOpener::sourcesOf)
-                .filter(earlier -> !earlier.isEmpty()
-                        && (sources.containsAll(earlier) || haveMoved(earlier, sources, folder, files)))
-                .isPresent();
-        String result =
-                sources.stream().map(Location::toString).sorted().collect(Collectors.joining("\n", "dataset\n", ""));
-        new OverwriteGuard(files, folder, asked.replace()).reserve(result, FILES, grows);
+                .orElse(List.of());
+        DatasetFolder dataset = new DatasetFolder(files, folder);
+        if (earlier.isEmpty() || !(sources.containsAll(earlier) || haveMoved(earlier, sources, folder, files))) {
+            dataset.requireFree(asked.replace());
+        }
+        if (!earlier.isEmpty()) {
+            dataset.recordReleased();
+        }
         return request;
     }
 
@@ -86,7 +73,8 @@ public record AssemblyOpener(AssembleRequest asked) {
                 .map(StoredSummary.SourceVideo::digest)
                 .collect(Collectors.toSet());
         Set<String> needed = new HashSet<>();
-        try (InputStream videos = files.open(dataset.resolve(VIDEOS)).orElseGet(InputStream::nullInputStream)) {
+        try (InputStream videos =
+                files.open(dataset.resolve(DatasetFolder.VIDEOS)).orElseGet(InputStream::nullInputStream)) {
             Json.readLines(
                     videos,
                     JsonNode.class,

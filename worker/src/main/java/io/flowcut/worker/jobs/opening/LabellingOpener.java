@@ -107,7 +107,7 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
                     // The ids of the new videos may be taken by now.
                     throw new OutputTaken(output().place(), "a job that has just added to it", "", Optional.empty());
                 }
-                requireNothingLost(videosOf(found));
+                requireNothingLost(videosOf(found), Optional.of(found.config()));
                 if (!asked.replace() && !asked.append() && !relabels) {
                     output().requireOwn(preparation.storage(), List.of(found, byInputs(given, found)));
                 }
@@ -116,9 +116,9 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
     }
 
     /** Refuses a job with these videos if it would destroy labels or files, unless it was told to replace them. */
-    void requireNothingLost(List<VideoSource> videos) {
+    void requireNothingLost(List<VideoSource> videos, Optional<PipelineConfig> settings) {
         if (!asked.replace()) {
-            LabelsAtRisk.check(preparation.storage(), output().place(), videos, asked.append());
+            LabelsAtRisk.check(preparation.storage(), output().place(), videos, asked.append(), settings);
         }
     }
 

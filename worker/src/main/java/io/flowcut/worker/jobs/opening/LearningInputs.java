@@ -328,7 +328,7 @@ final class LearningInputs {
         Preparation.Prepared found =
                 labels.preparation().withPrompts(new Preparation.Inputs(all, prompts, UnusedInputs.NONE), config);
         int own = inputs.videos().size();
-        labels.requireNothingLost(found.videos().subList(0, own));
+        labels.requireNothingLost(found.videos().subList(0, own), Optional.empty());
         known.write(files, output);
         found.keepSummaries(files, output);
         return new Videos(found.videos().subList(0, own), found.videos().subList(own, all.size()), digests);

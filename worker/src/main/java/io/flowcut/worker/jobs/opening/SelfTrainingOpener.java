@@ -119,7 +119,12 @@ public record SelfTrainingOpener(Preparation preparation, RegisteredModels regis
         OpenedLabels first = opener.open(registry);
         if (!replace) {
             Location predicted = root.resolve(SelfTrainStage.PREDICT.folder());
-            LabelsAtRisk.check(preparation.storage(), predicted, opener.videosOf(first.request()), /* append= */ false);
+            LabelsAtRisk.check(
+                    preparation.storage(),
+                    predicted,
+                    opener.videosOf(first.request()),
+                    /* append= */ false,
+                    Optional.empty());
         }
         return new Layout(root, first, asked.pipeline(), Optional.empty());
     }

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.step.Daemons;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.base.storage.ProcessIdentity;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.worker.jobs.temporal.Executions;
 import io.flowcut.worker.jobs.temporal.JobEnd;
@@ -70,7 +71,7 @@ public final class OutputOwnership implements AutoCloseable {
                 System.currentTimeMillis(),
                 service,
                 "",
-                Claim.Holder.THIS,
+                ProcessIdentity.THIS,
                 /* finished= */ false,
                 embedded ? "" : new ServiceSetup(client).namespaceId(),
                 folder.uri());
@@ -283,10 +284,10 @@ public final class OutputOwnership implements AutoCloseable {
 
     private Verdict judgeProcess(Claim claim) {
         Claim.Owner other = claim.owner();
-        Claim.Holder process = other.process();
+        ProcessIdentity process = other.process();
         boolean here = process.isHere();
         Optional<Long> found =
-                ProcessHandle.of(process.pid()).filter(any -> here).map(Claim.Holder::start);
+                ProcessHandle.of(process.pid()).filter(any -> here).map(ProcessIdentity::start);
         boolean alive = found.equals(Optional.of(process.startMillis())) || wasRenewed(claim);
         if ((here && found.isEmpty()) || claim.isOlderThan(Claim.PROCESS_LEASE)) {
             // It may have started its job just before it died.

@@ -3,6 +3,7 @@ package io.flowcut.worker.jobs.tracking;
 import io.flowcut.activities.base.step.JobContext;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.ProcessIdentity;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.training.experiments.TrackedWorkflow;
 import io.flowcut.mlflow.Pushed;
@@ -163,7 +164,7 @@ public final class RunUpdater {
     }
 
     private static Pushed noServer() {
-        String trouble = "the worker on " + Claim.Holder.THIS.host() + " has no " + Tracking.URI_VARIABLE;
+        String trouble = "the worker on " + ProcessIdentity.THIS.host() + " has no " + Tracking.URI_VARIABLE;
         return new Pushed(Map.of(), 0, List.of(trouble), List.of());
     }
 

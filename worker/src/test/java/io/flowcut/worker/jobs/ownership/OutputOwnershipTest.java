@@ -10,6 +10,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.base.storage.ProcessIdentity;
 import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.worker.jobs.temporal.JobEnd;
@@ -69,7 +70,7 @@ class OutputOwnershipTest {
         return take(DiskFiles.FAST, Location.of(folder.resolve(below)), job, kind);
     }
 
-    private Path leave(String service, String run, Claim.Holder process) {
+    private Path leave(String service, String run, ProcessIdentity process) {
         return Claim.write(
                         DiskFiles.FAST,
                         Location.of(folder),
@@ -97,18 +98,21 @@ class OutputOwnershipTest {
 
     @Test
     void aKilledProcessLosesItsFolderAtOnceOnThisMachineAndAfterItsLeaseElsewhere() throws IOException {
-        leave("", "", new Claim.Holder(Claim.Holder.THIS.host(), Integer.MAX_VALUE, 0, Claim.Holder.THIS.machine()));
-        age(leave("", "", new Claim.Holder("elsewhere", 1, 0, "")), Claim.PROCESS_LEASE);
+        leave(
+                "",
+                "",
+                new ProcessIdentity(ProcessIdentity.THIS.host(), Integer.MAX_VALUE, 0, ProcessIdentity.THIS.machine()));
+        age(leave("", "", new ProcessIdentity("elsewhere", 1, 0, "")), Claim.PROCESS_LEASE);
         take("", "next", JobKind.LABELLING).close();
         assertThat(ended).hasSize(2).containsOnly("earlier: its process was killed");
     }
 
     @Test
     void aHostOfTheSameNameIsNotTakenForThisOne() {
-        assertThat(Claim.Holder.THIS.isHere()).isTrue();
-        assertThat(new Claim.Holder("localhost", 1, 0, "").isHere()).isFalse();
-        assumeThat(Claim.Holder.THIS.machine()).isNotEmpty();
-        assertThat(new Claim.Holder(Claim.Holder.THIS.host(), 1, 0, "another machine").isHere())
+        assertThat(ProcessIdentity.THIS.isHere()).isTrue();
+        assertThat(new ProcessIdentity("localhost", 1, 0, "").isHere()).isFalse();
+        assumeThat(ProcessIdentity.THIS.machine()).isNotEmpty();
+        assertThat(new ProcessIdentity(ProcessIdentity.THIS.host(), 1, 0, "another machine").isHere())
                 .isFalse();
     }
 
@@ -137,7 +141,7 @@ class OutputOwnershipTest {
 
     @Test
     void aJobThatCannotBeAskedKeepsItsFolderForADay() throws IOException {
-        Path claim = leave("another service", "run", Claim.Holder.THIS);
+        Path claim = leave("another service", "run", ProcessIdentity.THIS);
         assertThatThrownBy(() -> take("", "next", JobKind.LABELLING))
                 .hasMessageContainingAll("the job earlier", "delete " + claim);
         age(claim, OutputOwnership.JOB_LEASE);
