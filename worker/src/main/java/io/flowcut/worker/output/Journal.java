@@ -9,6 +9,8 @@ import io.flowcut.activities.output.OutputFormat;
 import io.flowcut.worker.output.JournalEntry.Part;
 import io.flowcut.workflows.error.FlowCutException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>To replace a dead writer, the next one revokes its turn, copies its commit, and only then deletes its turn. A writer that only stood still either finds
  * the revocation after it has written its commit, or wrote that early enough to be copied.
+ *
+ * <p>Clocks need not agree. A writer is taken for dead only if its files are a lease older than the turn of the next writer, and the store dates them all.
  */
 public final class Journal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
@@ -39,6 +43,7 @@ public final class Journal implements AutoCloseable {
     private final Location root;
     private final String lock;
     private final String writer;
+    private final InstantSource clock;
     private final ScheduledExecutorService renewal =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("journal"));
 
@@ -46,14 +51,32 @@ public final class Journal implements AutoCloseable {
     private final Set<Location> leftovers = new HashSet<>();
 
     private Optional<Commit> commit = Optional.empty();
-    private Stopwatch sinceRenewal = Stopwatch.createStarted();
+    private Lease lease;
+
+    /** The time at which the store dated this writer's newest file. */
+    private Instant storeTime = Instant.EPOCH;
+
     private boolean closed;
 
-    private Journal(FileSystem files, Location root, String lock) {
+    /** Is measured by two clocks, because a stopwatch may stop while the machine sleeps, and the wall clock may be set back. */
+    private record Lease(Stopwatch stopwatch, InstantSource clock, Instant began) {
+        Lease(InstantSource clock) {
+            this(Stopwatch.createStarted(), clock, clock.instant());
+        }
+
+        boolean isHalfOver() {
+            Duration half = Claim.PROCESS_LEASE.dividedBy(2);
+            return stopwatch.elapsed().compareTo(half) > 0 || clock.instant().isAfter(began.plus(half));
+        }
+    }
+
+    private Journal(FileSystem files, Location root, String lock, InstantSource clock) {
         this.files = files;
         this.root = root;
         this.lock = lock;
+        this.clock = clock;
         writer = JournalEntry.newWriter(lock);
+        lease = new Lease(clock);
     }
 
     /**
@@ -63,9 +86,21 @@ public final class Journal implements AutoCloseable {
      * @throws FolderInUse when another writer may be alive
      */
     static Journal take(FileSystem files, Location root, String lock) {
-        Journal journal = new Journal(files, root, lock);
-        // Those who wait write nothing, and so do not turn each other away.
-        journal.requireDead(JournalEntry.allIn(files, root));
+        return take(files, root, lock, InstantSource.system());
+    }
+
+    /** Takes the turn on a machine whose wall clock is {@code clock}. */
+    static Journal take(FileSystem files, Location root, String lock, InstantSource clock) {
+        // Those who wait write nothing, and so do not turn each other away. The local clock only ever decides to wait,
+        // and does not even do that if a file from the future shows that it is behind.
+        List<JournalEntry> others = JournalEntry.allIn(files, root);
+        Instant now = clock.instant();
+        if (others.stream()
+                .anyMatch(
+                        other -> other.mayBeAlive(lock, now) && !other.renewed().isAfter(now))) {
+            throw new FolderInUse(root);
+        }
+        Journal journal = new Journal(files, root, lock, clock);
         try {
             journal.begin();
             return journal;
@@ -106,7 +141,7 @@ public final class Journal implements AutoCloseable {
     }
 
     private List<JournalEntry> requireDead(List<JournalEntry> others) {
-        if (others.stream().anyMatch(other -> other.mayBeAlive(lock))) {
+        if (others.stream().anyMatch(other -> other.mayBeAlive(lock, storeTime))) {
             throw new FolderInUse(root);
         }
         return others;
@@ -119,25 +154,27 @@ public final class Journal implements AutoCloseable {
 
     /** Writes a file of this writer, makes sure that it still has its turn, and returns the other writers. */
     private List<JournalEntry> write(Part part) {
-        Stopwatch began = Stopwatch.createStarted();
+        Lease renewed = new Lease(clock);
         if (part != Part.TURN) {
             leftovers.add(part.of(root, writer));
         }
         put(part, writer);
         List<JournalEntry> others = others();
-        sinceRenewal = began;
+        lease = renewed;
         return others;
     }
 
     private List<JournalEntry> others() {
         List<JournalEntry> all = JournalEntry.allIn(files, root);
-        if (all.stream().noneMatch(entry -> entry.writer().equals(writer) && entry.holdsTurn())) {
-            throw FlowCutException.storage(
-                    root,
-                    "another writer has taken it while this process was suspended, or its listing lacks a file"
-                            + " that was just written",
-                    null);
-        }
+        storeTime = all.stream()
+                .filter(entry -> entry.writer().equals(writer) && entry.holdsTurn())
+                .findFirst()
+                .orElseThrow(() -> FlowCutException.storage(
+                        root,
+                        "another writer has taken it while this process was suspended, or its listing lacks a file"
+                                + " that was just written",
+                        null))
+                .renewed();
         return all.stream().filter(entry -> !entry.writer().equals(writer)).toList();
     }
 
@@ -153,8 +190,12 @@ public final class Journal implements AutoCloseable {
 
     /** @throws FlowCutException of type Storage when another writer may have taken this one for dead */
     synchronized void requireHeld() {
-        if (sinceRenewal.elapsed().compareTo(Claim.PROCESS_LEASE.dividedBy(2)) > 0) {
+        if (lease.isHalfOver()) {
             write(Part.RENEWED);
+            // The listing that has confirmed the turn may be old by now.
+            if (lease.isHalfOver()) {
+                throw FlowCutException.storage(root, "this process has stalled while it renewed its turn", null);
+            }
         }
     }
 

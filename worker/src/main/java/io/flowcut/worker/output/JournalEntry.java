@@ -129,15 +129,21 @@ record JournalEntry(String writer, Map<Part, FileSystem.Entry> parts) {
         return parts.containsKey(part);
     }
 
+    /** When its writer last showed that it was alive, by the clock of the store. */
+    Instant renewed() {
+        return Stream.of(Part.TURN, Part.RENEWED, Part.COMMIT)
+                .flatMap(part -> file(part).stream())
+                .map(FileSystem.Entry::modified)
+                .max(Instant::compareTo)
+                .orElse(Instant.EPOCH);
+    }
+
     /** @param lock names the lock that the caller holds, which shows that an earlier holder is gone */
-    boolean mayBeAlive(String lock) {
-        Instant expired = Instant.now().minus(Claim.PROCESS_LEASE);
+    boolean mayBeAlive(String lock, Instant now) {
         return has(Part.TURN)
                 && !has(Part.ABANDONED)
                 && !writer.startsWith(prefix(lock))
-                && Stream.of(Part.TURN, Part.RENEWED, Part.COMMIT)
-                        .flatMap(part -> file(part).stream())
-                        .anyMatch(file -> file.modified().isAfter(expired));
+                && renewed().plus(Claim.PROCESS_LEASE).isAfter(now);
     }
 
     /** Whether its writer would still be allowed to commit. */

@@ -15,6 +15,7 @@ import io.flowcut.activities.testing.S3Server;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.File;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writers on machines that share no lock. The names of their locks are "a", "b" and "c". */
 class JournalTest {
@@ -44,12 +46,16 @@ class JournalTest {
 
     /** Makes it look as if no writer had renewed its turn for longer than the lease. */
     static void expire(Path out) {
-        long expired = Instant.now().minus(Claim.PROCESS_LEASE).minusSeconds(2).toEpochMilli();
+        age(out, Claim.PROCESS_LEASE.plusSeconds(2));
+    }
+
+    private static void age(Path out, Duration age) {
+        long written = Instant.now().minus(age).toEpochMilli();
         File[] files = out.resolve(OutputNames.OWN)
                 .toFile()
                 .listFiles((in, name) -> name.matches("journal-.*|publishing.json"));
         for (File file : files == null ? new File[0] : files) {
-            assertThat(file.setLastModified(expired)).isTrue();
+            assertThat(file.setLastModified(written)).isTrue();
         }
     }
 
@@ -185,6 +191,62 @@ class JournalTest {
             assertThat(third.commit()).isEmpty();
         }
         assertThat(folder.resolve(OutputNames.OWN)).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-3600, -40, 40, 3600})
+    void aWrongClockEvictsNoLiveWriter(int secondsAhead) {
+        Location root = Location.of(folder);
+        Clock wrong = Clock.offset(Clock.systemUTC(), Duration.ofSeconds(secondsAhead));
+        try (Journal alive = Journal.take(DISK, root, "a")) {
+            age(folder, Duration.ofSeconds(25));
+
+            assertThatThrownBy(() -> Journal.take(DISK, root, "b", wrong)).isInstanceOf(FolderInUse.class);
+            alive.enter(commit("a"));
+            alive.carriedOut();
+        }
+        assertThat(folder.resolve(OutputNames.OWN)).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-3600, 3600})
+    void aWrongClockDoesNotKeepAWriterFromReplacingADeadOne(int secondsAhead) {
+        Location root = Location.of(folder);
+        Clock wrong = Clock.offset(Clock.systemUTC(), Duration.ofSeconds(secondsAhead));
+        try (Journal dead = Journal.take(DISK, root, "a")) {
+            dead.enter(commit("a"));
+            expire(folder);
+
+            try (Journal next = Journal.take(DISK, root, "b", wrong)) {
+                assertThat(next.commit()).contains(commit("a"));
+            }
+        }
+    }
+
+    @Test
+    void aWriterWhoseMachineHasSleptNoticesThatItHasLostItsTurn() {
+        Location root = Location.of(folder);
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+        try (Journal sleeper = Journal.take(DISK, root, "a", now::get)) {
+            expire(folder);
+            Journal.take(DISK, root, "b").close();
+            now.set(now.get().plus(Claim.PROCESS_LEASE));
+
+            assertThatThrownBy(sleeper::requireHeld).hasMessageContaining("another writer has taken it");
+        }
+    }
+
+    @Test
+    void aRenewalDuringWhichTheMachineHasSleptConfirmsNothing() {
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+        Runnable sleep = () -> now.set(now.get().plus(Claim.PROCESS_LEASE));
+        Faults faults = new Faults();
+        try (Journal sleeper = Journal.take(faults.around(DISK), Location.of(folder), "a", now::get)) {
+            sleep.run();
+            faults.interruptCall(1, sleep);
+
+            assertThatThrownBy(sleeper::requireHeld).hasMessageContaining("stalled while it renewed its turn");
+        }
     }
 
     @Test
