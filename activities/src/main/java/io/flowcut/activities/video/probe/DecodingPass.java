@@ -21,6 +21,7 @@ import java.util.function.Supplier;
  */
 final class DecodingPass {
     private final VideoDecoder first;
+    private final long declared;
     private final Optional<Survey> survey;
     private final ProbeCache cache;
     private final StepProgress progress;
@@ -33,14 +34,17 @@ final class DecodingPass {
     private int frames;
     private boolean damaged;
 
-    /** @param first holds the first frame */
-    DecodingPass(VideoDecoder first, Optional<Survey> survey, ProbeCache cache, StepProgress progress) {
+    /**
+     * @param first holds the first frame
+     * @param declared the number of frames that the file says it has, or 0
+     */
+    DecodingPass(VideoDecoder first, long declared, Optional<Survey> survey, ProbeCache cache, StepProgress progress) {
         this.first = first;
+        this.declared = declared;
         this.survey = survey;
         this.cache = cache;
         this.progress = progress;
-        decoded = progress.counting(
-                "frames decoded", Math.max(0, first.container().declaredFrames()));
+        decoded = progress.counting("frames decoded", declared);
         sections = new SectionDecoder(first.size(), first.orientation(), survey.isPresent(), decoded);
     }
 
@@ -49,7 +53,6 @@ final class DecodingPass {
      * @param opener makes a further decoder of it
      */
     FileProbe.Frames process(String file, Supplier<VideoDecoder> opener) {
-        long declared = first.container().declaredFrames();
         if (declared <= 0 || declared > Survey.SECTION) {
             addStoredSections();
         }

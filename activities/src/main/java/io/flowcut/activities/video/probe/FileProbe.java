@@ -85,8 +85,10 @@ public record FileProbe(
             Optional<Survey> survey = decodes && !settings.restricts() ? Optional.of(new Survey()) : Optional.empty();
             // Refuses a wrong region before the file is read.
             selection.layout(LabelledFrames.all(1), size);
-            Supplier<Frames> decoded = () -> new DecodingPass(decoder, survey, cache, progress).process(file, opener);
             PacketListing packets = list(bytes, decoder);
+            long declared = Math.max(0, decoder.container().declaredFrames() - packets.secondFields());
+            Supplier<Frames> decoded =
+                    () -> new DecodingPass(decoder, declared, survey, cache, progress).process(file, opener);
             Frames frames = decodes ? decoded.get() : packets.frames().orElseGet(decoded);
             int[] timeBase = decoder.container().timeBase();
             long[] times = times(bytes, decoder.container(), frames);

@@ -1,6 +1,7 @@
 package io.flowcut.activities.video.probe;
 
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.video.decode.FieldPackets;
 import io.flowcut.activities.video.decode.PacketChecksums;
 import io.flowcut.activities.video.decode.VideoContainer;
 import java.util.HashSet;
@@ -17,8 +18,9 @@ import org.bytedeco.ffmpeg.global.avcodec;
  *
  * @param frames a frame for each packet, in the order of their time stamps; empty where the packets do not tell the frames
  * @param checksums as {@link PacketChecksums} computes them
+ * @param secondFields the packets that hold only the second field of an interlaced frame
  */
-record PacketListing(Optional<FileProbe.Frames> frames, int[] checksums) {
+record PacketListing(Optional<FileProbe.Frames> frames, int[] checksums, int secondFields) {
 
     /** @param first time stamp of the first frame that can be decoded */
     static PacketListing of(VideoContainer container, long first, StepProgress progress) {
@@ -27,12 +29,14 @@ record PacketListing(Optional<FileProbe.Frames> frames, int[] checksums) {
         PacketChecksums checksums = new PacketChecksums(container);
         boolean regular = !container.isRaw();
         StepProgress listed = progress.tally("frames listed");
+        int secondFields;
         AVPacket packet = avcodec.av_packet_alloc();
-        try {
+        try (FieldPackets fields = new FieldPackets(container)) {
             while (container.read(packet)) {
                 long timestamp = packet.pts();
                 int flags = packet.flags();
                 checksums.add(packet);
+                fields.add(packet);
                 avcodec.av_packet_unref(packet);
                 boolean repeatedKey = (flags & avcodec.AV_PKT_FLAG_KEY) != 0 && !keys.add(timestamp);
                 if (timestamp == Long.MIN_VALUE || (flags & avcodec.AV_PKT_FLAG_CORRUPT) != 0 || repeatedKey) {
@@ -43,6 +47,7 @@ record PacketListing(Optional<FileProbe.Frames> frames, int[] checksums) {
                 }
                 listed.finished(0);
             }
+            secondFields = fields.secondFields();
         } finally {
             avcodec.av_packet_free(packet);
         }
@@ -51,7 +56,8 @@ record PacketListing(Optional<FileProbe.Frames> frames, int[] checksums) {
                 .filter(i -> keys.contains(sorted[i]))
                 .toArray();
         FileProbe.Frames frames = new FileProbe.Frames(sorted, keyFrames, List.of());
-        boolean tellsFrames = regular && sorted.length > 0 && sorted[0] == first && frames.rise();
-        return new PacketListing(tellsFrames ? Optional.of(frames) : Optional.empty(), checksums.finish());
+        boolean tellsFrames = regular && secondFields == 0 && sorted.length > 0 && sorted[0] == first && frames.rise();
+        return new PacketListing(
+                tellsFrames ? Optional.of(frames) : Optional.empty(), checksums.finish(), secondFields);
     }
 }

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * @param settled whether the files are old enough to be remembered
  */
 record ProbeCache(ArtifactStore store, String key, boolean settled) {
-    private static final String VERSION = "probe-17";
+    private static final String VERSION = "probe-18";
     private static final Duration SETTLED = Duration.ofSeconds(3);
 
     /** The lock of each part that some thread is computing or waiting for. */
