@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 @Section("footage")
 public record FootageConfig(
         @Setting(
-                "where labelling starts: seconds (90), a time (1:30, 0:01:30.5) or a frame number (2250f); empty = at the first frame")
+                "where labelling starts: seconds (90), a time (1:30, 0:01:30.5), a timecode (00:01:30:12) or a frame number (2250f); empty = at the first frame")
         String start,
 
         @Setting(
@@ -76,6 +76,7 @@ public record FootageConfig(
         implements Strict {
 
     private static final Pattern TIME = Pattern.compile("|\\d{1,9}f|(\\d{1,6}:){0,2}\\d{1,9}(\\.\\d+)?s?");
+    private static final Pattern TIMECODE = Pattern.compile("\\d\\d?([:;][0-5]\\d){2}[:;]\\d{2,3}");
     private static final Pattern RECTANGLE = Pattern.compile("(\\d{1,5}(\\.\\d+)?%? *, *){3}\\d{1,5}(\\.\\d+)?%?");
 
     /** What is meant as a rectangle, and not as the name of a file. */
@@ -87,7 +88,8 @@ public record FootageConfig(
     public FootageConfig {
         start = time("footage.start", start);
         end = time("footage.end", end);
-        if (!end.isEmpty() && (value(end) == 0 || (isFrame(start) == isFrame(end) && value(end) <= value(start)))) {
+        boolean comparable = isFrame(start) == isFrame(end) && isTimecode(start) == isTimecode(end);
+        if (!end.isEmpty() && (value(end) == 0 || (comparable && value(end) <= value(start)))) {
             throw Settings.invalid("footage.end", end, "a time after the start");
         }
         checkShapes("footage.region", region);
@@ -98,8 +100,11 @@ public record FootageConfig(
     private static String time(String key, String text) {
         String unit = text.endsWith("s") ? "s" : "";
         String time = Settings.withPoint(text.substring(0, text.length() - unit.length())) + unit;
-        if (!TIME.matcher(time).matches()) {
-            throw Settings.invalid(key, text, "seconds (90), a time (1:30) or a frame number (2250f)");
+        if (!TIME.matcher(time).matches() && !isTimecode(time)) {
+            throw Settings.invalid(
+                    key,
+                    text,
+                    "seconds (90 or 1.5), a time (1:30), a timecode (00:01:30:12) or a frame number (2250f)");
         }
         return time;
     }
@@ -118,8 +123,18 @@ public record FootageConfig(
         return time.endsWith("f");
     }
 
-    /** The seconds of a time, or its frame number; 0 of an empty one. */
+    /** Whether a time is written as HH:MM:SS:FF, or with a semicolon for drop-frame timecode. */
+    public static boolean isTimecode(String time) {
+        return TIMECODE.matcher(time).matches();
+    }
+
+    /** The seconds of a time, or its frame number; 0 of an empty one. The frames of a timecode count as milliseconds, which keeps timecodes in order. */
     public static double value(String time) {
+        if (isTimecode(time)) {
+            String colons = time.replace(';', ':');
+            int last = colons.lastIndexOf(':');
+            return value(colons.substring(0, last)) + value(colons.substring(last + 1)) / 1000;
+        }
         return Arrays.stream(time.replaceAll("[fs]", "").split(":", -1))
                 .mapToDouble(part -> part.isEmpty() ? 0 : Double.parseDouble(part))
                 .reduce(0, (larger, part) -> 60 * larger + part);

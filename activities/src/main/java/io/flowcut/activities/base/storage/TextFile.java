@@ -109,8 +109,7 @@ public final class TextFile {
     public static List<Row> rows(String file, String text) {
         Matcher declared = SEPARATOR_LINE.matcher(text);
         boolean isDeclared = declared.lookingAt();
-        CsvSchema schema = CsvSchema.emptySchema()
-                .withColumnSeparator(isDeclared ? declared.group(1).charAt(0) : separator(text));
+        CsvSchema schema = CsvSchema.emptySchema().withColumnSeparator(separator(text));
         List<Row> rows = new ArrayList<>();
         int number = 1;
         try (MappingIterator<String[]> read = new CsvMapper()
@@ -132,8 +131,12 @@ public final class TextFile {
         return rows;
     }
 
-    /** The one that most lines have outside quotes. A table of one column may have commas in a few of its cells. */
-    private static char separator(String text) {
+    /** The separator that a table declares, or else the one that most lines have outside quotes. A table of one column may have commas in a few of its cells. */
+    public static char separator(String text) {
+        Matcher declared = SEPARATOR_LINE.matcher(text);
+        if (declared.lookingAt()) {
+            return declared.group(1).charAt(0);
+        }
         List<String> lines = text.lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("# "))
                 .limit(LINES_SAMPLED)

@@ -64,7 +64,7 @@ final class Choices {
             }
             boolean fits =
                     value.getNodeType() == usualValue.getNodeType() || (value.isNumber() && usualValue.isTextual());
-            if (!fits || value.asDouble() < 0) {
+            if (!fits || (usualValue.isNumber() && value.asDouble() < 0)) {
                 String other = usualValue.isBoolean() ? "true or false" : "a number from 0";
                 String expected = usualValue.isTextual() ? "a text" : other;
                 throw FlowCutException.badInput(where, "footage." + member.getKey() + " is not " + expected);

@@ -123,6 +123,9 @@ public final class ClipIds {
     }
 
     private static String time(String text) {
+        if (FootageConfig.isTimecode(text)) {
+            return text.replaceAll("[:;]", ".");
+        }
         return BigDecimal.valueOf(FootageConfig.value(text))
                         .setScale(3, RoundingMode.HALF_UP)
                         .stripTrailingZeros()

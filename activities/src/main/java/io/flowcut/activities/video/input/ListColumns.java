@@ -1,13 +1,17 @@
 package io.flowcut.activities.video.input;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.activities.image.Tiff;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,13 +41,14 @@ final class ListColumns {
     private static final Set<String> SHAPES = Set.of("region", "ignore");
     private static final Logger LOG = LoggerFactory.getLogger(ListColumns.class);
 
-    /** The setting that a heading stands for. */
+    /** The setting that a heading stands for, except for those that {@link ListRange} reads. */
     private static final Map<String, String> SETTINGS = settings();
 
     private final List<ListRow> sample;
     private final ListPaths paths;
     private final List<String> videos = new ArrayList<>(VIDEOS);
     private final boolean classesFollow;
+    private final UnreadTimes unreadTimes;
 
     /** The column of the folders, where that of the videos has only names. */
     private final Optional<String> folders;
@@ -83,6 +88,10 @@ final class ListColumns {
                 foreign.add(heading);
             }
         }
+        unreadTimes = new UnreadTimes(sample.stream()
+                .filter(row -> video(row).flatMap(row::text).isPresent())
+                .map(row -> unread(row, path(row)))
+                .toList());
     }
 
     private static Map<String, String> settings() {
@@ -91,10 +100,7 @@ final class ListColumns {
             settings.put(setting.getName().toLowerCase(Locale.ROOT), setting.getName());
             settings.put("footage" + setting.getName().toLowerCase(Locale.ROOT), setting.getName());
         });
-        for (String unit : List.of("time", "s", "sec", "seconds", "frame")) {
-            settings.put("start" + unit, "start");
-            settings.put("end" + unit, "end");
-        }
+        settings.keySet().removeIf(ListRange::reads);
         return settings;
     }
 
@@ -102,8 +108,18 @@ final class ListColumns {
         return VIDEOS.contains(heading) || heading.equals(ListRow.ID) || isSetting(heading);
     }
 
+    /** Whether the words of a line are the headings of a list of clips. */
+    static boolean headClips(List<String> words) {
+        List<String> headings = words.stream().map(TextFile::heading).toList();
+        return words.stream().noneMatch(word -> word.matches(".*[./\\\\].*|\\d+"))
+                && headings.stream().anyMatch(VIDEOS::contains)
+                && headings.stream()
+                        .anyMatch(heading -> !VIDEOS.contains(heading)
+                                && (ListRange.reads(heading) || UnreadTimes.concerns(heading)));
+    }
+
     static boolean isSetting(String heading) {
-        return SETTINGS.containsKey(heading);
+        return SETTINGS.containsKey(heading) || ListRange.reads(heading);
     }
 
     /** Whether a column says how the video of its row is labelled. */
@@ -198,9 +214,14 @@ final class ListColumns {
                         .isPresent());
     }
 
-    /** The settings that a row gives to its video. */
-    ObjectNode footage(ListRow row) {
+    /**
+     * The settings that a row gives to its video.
+     *
+     * @throws FlowCutException of type BadInput when they are invalid, or the row has times that cannot be placed
+     */
+    ObjectNode footage(ListRow row, String path) {
         ObjectNode footage = Json.COMPACT.createObjectNode();
+        ListRange.of(row).forEach(footage::put);
         for (String heading : row.cells().keySet()) {
             String setting = SETTINGS.get(heading);
             if (setting == null || (foreign.contains(heading) && !mayBeSetting(heading, row))) {
@@ -209,9 +230,7 @@ final class ListColumns {
             if (SHAPES.contains(setting)) {
                 row.json(heading).ifPresent(value -> footage.set(setting, value));
             } else {
-                row.single(heading)
-                        .map(cell -> heading.endsWith("frame") ? cell.replaceFirst("(f|[.,]0+)?$", "f") : cell)
-                        .ifPresent(cell -> footage.put(setting, cell));
+                row.single(heading).ifPresent(cell -> footage.put(setting, cell));
             }
         }
         row.json(ListRow.FOOTAGE)
@@ -227,7 +246,29 @@ final class ListColumns {
         SHAPES.stream()
                 .filter(key -> footage.path(key).isContainerNode())
                 .forEach(key -> footage.put(key, row.shapes(key, footage.path(key))));
+        unreadTimes.refuse(unread(row, path), footage.has(ListRange.START), footage.has(ListRange.END));
         return footage;
+    }
+
+    /** The cells of a row that may hold times without being read. The words after a path in a line count as cells without headings. */
+    private UnreadTimes.Cells unread(ListRow row, String path) {
+        String heading = video(row).orElseThrow();
+        if (row.cells().size() > 1) {
+            List<String> others = row.cells().keySet().stream()
+                    .filter(other -> !other.equals(heading))
+                    .filter(other -> other.equals(ListRow.FRAMES)
+                            ? row.text(other)
+                                    .filter(cell -> !cell.startsWith("["))
+                                    .isPresent()
+                            : !describesVideo(other))
+                    .toList();
+            return new UnreadTimes.Cells(row, path, others);
+        }
+        Map<String, JsonNode> words = new LinkedHashMap<>();
+        for (String word : ListPaths.wordsAfter(path, row.text(heading).orElseThrow())) {
+            words.put(ListRow.unheaded(words.size() + 1), TextNode.valueOf(word));
+        }
+        return new UnreadTimes.Cells(new ListRow(row.where(), words, Map.of()), path, List.copyOf(words.keySet()));
     }
 
     /** Other programs' tables have the channels of a recorder's cameras, or the regions of the world. */

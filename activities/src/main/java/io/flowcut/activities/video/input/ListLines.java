@@ -133,8 +133,9 @@ final class ListLines {
             LOG.warn("{}: beside video_id and uri, fps counts only inside \"footage\"", file);
             warnedOfSettings = true;
         }
-        object.properties()
-                .removeIf(member ->
-                        member.getKey().equals("fps") || !ListColumns.isRead(TextFile.heading(member.getKey())));
+        object.properties().removeIf(member -> {
+            String heading = TextFile.heading(member.getKey());
+            return member.getKey().equals("fps") || !(ListColumns.isRead(heading) || UnreadTimes.concerns(heading));
+        });
     }
 }

@@ -50,6 +50,16 @@ record ListPaths(FileSystem files, Location list) {
         return cell;
     }
 
+    /** What {@link #withoutLabels} has removed from a cell to get its path, without the words that join the ends of a range. */
+    static List<String> wordsAfter(String path, String cell) {
+        return SEPARATOR
+                .splitAsStream(
+                        StringUtils.substringAfter(cell, path).replaceAll("[\"()\\[\\]]|\\s(-|–|-->|to)\\s", " "))
+                .filter(word -> !word.isEmpty())
+                .map(word -> word.replaceFirst("^\\w+=", ""))
+                .toList();
+    }
+
     /**
      * Whether all lines of a list have a class after their paths. One line cannot tell: {@code mouse 2} may be a folder that is missing, beside the folder {@code mouse}.
      */

@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.net.URI;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,9 @@ import java.util.Optional;
  *
  * @param where names it in messages
  * @param cells by their headings, as {@link TextFile#heading} spells them
+ * @param spellings how the list itself spells these headings
  */
-record ListRow(String where, Map<String, JsonNode> cells) {
+record ListRow(String where, Map<String, JsonNode> cells, Map<String, String> spellings) {
 
     /** The heading of a line that has only a path. */
     static final String URI = "uri";
@@ -30,14 +32,30 @@ record ListRow(String where, Map<String, JsonNode> cells) {
     static final String FRAMES = "frames";
 
     static ListRow ofPath(String where, String path) {
-        return new ListRow(where, Map.of(URI, TextNode.valueOf(path)));
+        return new ListRow(where, Map.of(URI, TextNode.valueOf(path)), Map.of());
+    }
+
+    /** What stands in for the heading of a column that has none. No real heading has a space. */
+    static String unheaded(int column) {
+        return "column " + (column + 1);
+    }
+
+    static boolean isUnheaded(String heading) {
+        return heading.startsWith("column ");
+    }
+
+    /** A heading for a message. */
+    String written(String heading) {
+        return ListPaths.quoted(spellings.getOrDefault(heading, heading));
     }
 
     /** A member of an inner object is headed by both names, such as {@code videopath}. */
     static ListRow ofJson(String where, JsonNode object) {
         Map<String, JsonNode> cells = new LinkedHashMap<>();
+        Map<String, String> spellings = new HashMap<>();
         for (Map.Entry<String, JsonNode> member : object.properties()) {
             String heading = TextFile.heading(member.getKey());
+            spellings.putIfAbsent(heading, member.getKey());
             if (member.getValue().isObject() && !ListColumns.describesVideo(heading)) {
                 member.getValue()
                         .properties()
@@ -47,7 +65,7 @@ record ListRow(String where, Map<String, JsonNode> cells) {
                 cells.putIfAbsent(heading, member.getValue());
             }
         }
-        return new ListRow(where, cells);
+        return new ListRow(where, cells, spellings);
     }
 
     /** Tables of numbers have NaN in a blank cell. */

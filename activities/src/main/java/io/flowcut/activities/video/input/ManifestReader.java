@@ -65,7 +65,15 @@ final class ManifestReader {
     private final Map<String, FlowCutException> faults = new LinkedHashMap<>();
     private @Nullable ListColumns columns;
 
+    /** The recordings of which the list has clips. */
+    private final Set<String> clipped = new HashSet<>();
+
+    /** The videos from the first row with an empty range on. They wait, since a later row may show that this row lacks its times. */
+    private final List<Waiting> waiting = new ArrayList<>();
+
     private int videos;
+
+    private record Waiting(String where, Candidate video, boolean emptyRange) {}
 
     /** @param sink is given the videos as the rows are read; a list of frames goes to the store first */
     ManifestReader(Storage storage, Choices choices, ListedIds ids, Location list, Consumer<Candidate> sink) {
@@ -95,6 +103,15 @@ final class ManifestReader {
             readText();
         }
         ListColumns chosen = columns();
+        for (Waiting row : waiting) {
+            if (row.emptyRange() && clipped.contains(row.video().uri())) {
+                String cause =
+                        "its start and end are empty, but other rows give clips of this video; write the start 0 to label all of it";
+                leaveOut(row.where(), FlowCutException.badInput(row.where(), cause));
+            } else {
+                admit(row.video());
+            }
+        }
         // A shell's pattern also names the notes that lie beside videos, whose lines are no rows.
         if (videos > 0 || chosen.namesVideos()) {
             faults.forEach((where, fault) -> skipped.put(where, String.valueOf(fault.getMessage())));
@@ -126,11 +143,12 @@ final class ManifestReader {
             in.reset();
             Charset charset = TextFile.charset(start);
             String ending = InputKind.ending(list.name());
-            if (TABLES.contains(ending)
-                    || (TEXTS.contains(ending)
-                            && CELLS.matcher(new String(start, charset)).lookingAt())) {
+            String text = new String(start, charset);
+            boolean hasCells =
+                    CELLS.matcher(text).lookingAt() || (!text.contains("{") && VideoTable.beginsWithClipHeadings(text));
+            if (TABLES.contains(ending) || (TEXTS.contains(ending) && hasCells)) {
                 VideoTable.read(paths, in.readAllBytes(), this::add);
-            } else if (ARRAY.matcher(new String(start, charset)).lookingAt()) {
+            } else if (ARRAY.matcher(text).lookingAt()) {
                 new ListLines(paths, this::add, this::leaveOut)
                         .readArray(TextFile.text(list.toString(), in.readAllBytes()));
             } else {
@@ -169,6 +187,21 @@ final class ManifestReader {
             leaveOut(row.where(), cause.startsWith(row.where()) ? e : FlowCutException.badInput(row.where(), cause));
             return;
         }
+        boolean emptyRange = false;
+        if (ListRange.hasColumns(row)) {
+            emptyRange = ListRange.of(row).isEmpty();
+            if (!emptyRange) {
+                clipped.add(video.uri());
+            }
+        }
+        if (emptyRange || !waiting.isEmpty()) {
+            waiting.add(new Waiting(row.where(), video, emptyRange));
+        } else {
+            admit(video);
+        }
+    }
+
+    private void admit(Candidate video) {
         videos++;
         ids.admit(video).ifPresent(sink);
     }
@@ -180,9 +213,10 @@ final class ManifestReader {
     private Candidate video(ListRow row, ListColumns chosen) {
         String path = chosen.path(row);
         String where = row.where();
-        ObjectNode footage = chosen.footage(row);
-        String uri =
-                footage.has("start") || footage.has("end") ? paths.uriOfRecording(where, path) : paths.uri(where, path);
+        ObjectNode footage = chosen.footage(row, path);
+        String uri = footage.has(ListRange.START) || footage.has(ListRange.END)
+                ? paths.uriOfRecording(where, path)
+                : paths.uri(where, path);
         Location place = Location.of(uri);
         Optional<String> id = row.single(ListRow.ID);
         if (id.isEmpty()

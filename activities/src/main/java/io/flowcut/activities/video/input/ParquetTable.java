@@ -39,7 +39,7 @@ import org.apache.parquet.schema.Type;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The rows of a Parquet table that another program wrote. Columns that FlowCut knows are read whatever their type, and others only if they are plain. */
+/** The rows of a Parquet table that another program wrote. Columns that FlowCut knows, or that may hold times, are read whatever their type, and others only if they are plain. */
 final class ParquetTable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ParquetTable.class);
@@ -109,7 +109,8 @@ final class ParquetTable {
     private static List<Type> readable(GroupType group) {
         List<Type> fields = new ArrayList<>();
         for (Type field : group.getFields()) {
-            if (ListColumns.isRead(TextFile.heading(field.getName()))) {
+            String heading = TextFile.heading(field.getName());
+            if (ListColumns.isRead(heading) || (UnreadTimes.concerns(heading) && !holdsBytes(field))) {
                 fields.add(field);
                 continue;
             }
@@ -126,6 +127,13 @@ final class ParquetTable {
             }
         }
         return fields;
+    }
+
+    private static boolean holdsBytes(Type field) {
+        return field.isPrimitive()
+                ? field.asPrimitiveType().getPrimitiveTypeName() == PrimitiveTypeName.BINARY
+                        && field.getLogicalTypeAnnotation() == null
+                : field.asGroupType().getFields().stream().anyMatch(ParquetTable::holdsBytes);
     }
 
     private static boolean isPlain(PrimitiveType type) {

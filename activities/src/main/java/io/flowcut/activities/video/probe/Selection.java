@@ -73,7 +73,14 @@ public record Selection(VideoSource source, ArtifactStore store) {
         return (time > 0 ? (labelled.end() - 1 - labelled.first()) / time : VideoIndex.USUAL_RATE) / labelled.step();
     }
 
-    private static int frameAt(String time, int frames, IntToDoubleFunction seconds) {
+    private int frameAt(String time, int frames, IntToDoubleFunction seconds) {
+        if (FootageConfig.isTimecode(time)) {
+            long frame = Timecode.parse(time)
+                    .frameIn(frames, seconds)
+                    .orElseThrow(() -> refusal("the timecode " + time
+                            + " does not fit its frame rate, or that rate varies; give seconds or a frame number"));
+            return (int) Math.min(frames, frame);
+        }
         double value = FootageConfig.value(time);
         if (FootageConfig.isFrame(time)) {
             return (int) Math.min(frames, value);

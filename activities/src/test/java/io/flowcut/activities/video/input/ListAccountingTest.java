@@ -1,5 +1,6 @@
 package io.flowcut.activities.video.input;
 
+import static io.flowcut.activities.video.VideoFileTest.badInput;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.storage.Json;
@@ -97,6 +98,15 @@ class ListAccountingTest {
                             video.settings().start() + "-" + video.settings().end())
                     .containsExactly("2-90", "3-");
         }
+    }
+
+    @Test
+    void aRangeThatParquetHoldsAsAListIsRefused() throws Exception {
+        MakersPython.run(MakersPython.READERS, "/collections/durations.py", folder);
+        InputResolver resolver = new InputResolver(new LocalStorage(new MemoryStore()), FootageConfig.DEFAULT);
+        List<String> list = List.of(folder.resolve("segment.parquet").toString());
+
+        badInput(() -> resolver.resolve(list, new KnownVideos(), done -> {}), "row 1", "under \"segment\"");
     }
 
     private void check(List<Row> rows, String list) {

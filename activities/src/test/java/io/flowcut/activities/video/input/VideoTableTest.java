@@ -75,10 +75,10 @@ class VideoTableTest {
         List<VideoSource> videos = resolve("list.csv", """
                 Video ID;File;Start;End frame;FPS;Region;cropBars
                 early;videos/ä.mp4;1,5;90;29,97;0,0.5,1,0.5;FALSE
-                ;videos/ä.mp4;;;;;
+                ;videos/frames of b;;;;;
                 """, Charset.forName("windows-1252"));
 
-        assertThat(videos).map(VideoSource::videoId).containsExactly("early", "a");
+        assertThat(videos).map(VideoSource::videoId).containsExactly("early", "frames_of_b");
         assertThat(videos)
                 .map(VideoSource::settings)
                 .containsExactly(
