@@ -139,7 +139,7 @@ networkPolicy:
   metricsFrom:
     - namespaceSelector:
         matchLabels:
-          kubernetes.io/metadata.name: monitoring
+          kubernetes.io/metadata.name: observability
   extraIngress:
     - from:
         - podSelector: {}

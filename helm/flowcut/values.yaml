@@ -171,7 +171,9 @@ priorityClass:
 networkPolicy:
   enabled: true
   metricsFrom:
-    - namespaceSelector: {}
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: monitoring
   egressPorts: [443, 9000, 5000, 4317, 4318]
   awsIdentity: ""
   extraIngress: []

@@ -21,6 +21,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 )
 
@@ -456,6 +457,25 @@ func TestNetworkPolicyLetsThroughWhatIsNeeded(t *testing.T) {
 	}
 	if len(typed.Spec.Ingress) != 2 || typed.Spec.Ingress[0].Ports[0].Port.String() != "metrics" {
 		t.Errorf("ingress %v", typed.Spec.Ingress)
+	}
+}
+
+func TestOnlyTheMonitoringNamespaceReadsTheMetricsByDefault(t *testing.T) {
+	var policy networkingv1.NetworkPolicy
+	decode(t, find(t, render(t, "default"), "NetworkPolicy", release+"-flowcut"), &policy)
+	rules := policy.Spec.Ingress
+	if len(rules) != 1 || len(rules[0].From) != 1 ||
+		metav1.FormatLabelSelector(rules[0].From[0].NamespaceSelector) != "kubernetes.io/metadata.name=monitoring" {
+		t.Errorf("ingress %v", rules)
+	}
+}
+
+func TestAnEmptyListOfMetricsReadersAdmitsNobody(t *testing.T) {
+	var policy networkingv1.NetworkPolicy
+	objects := render(t, "default", "--set-json", "networkPolicy.metricsFrom=[]")
+	decode(t, find(t, objects, "NetworkPolicy", release+"-flowcut"), &policy)
+	if len(policy.Spec.Ingress) != 0 || !slices.Contains(policy.Spec.PolicyTypes, networkingv1.PolicyTypeIngress) {
+		t.Errorf("policy %v", policy.Spec)
 	}
 }
 

@@ -13,13 +13,14 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress:
     # Only Prometheus connects to workers. The network always allows the kubelet's probes.
+    # A rule without sources would admit everyone, so an empty list gives no rule.
+    {{- with .Values.networkPolicy.metricsFrom }}
     - ports:
         - port: metrics
           protocol: TCP
-      {{- with .Values.networkPolicy.metricsFrom }}
       from:
         {{- toYaml . | nindent 8 }}
-      {{- end }}
+    {{- end }}
     {{- with .Values.networkPolicy.extraIngress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
