@@ -4,6 +4,7 @@ python adapter_work.py FOLDER CHECKPOINTS RESOURCES
 """
 
 # ruff: noqa: E402 (the libraries read the environment when they are imported)
+import itertools
 import os
 import runpy
 import shutil
@@ -26,6 +27,7 @@ from flowcut_host import Model
 from flowcut_results import Batch
 from transformers.models.owlv2 import modeling_owlv2
 from ultralytics import YOLO
+from ultralytics.utils import nms
 
 WORDS = ["person", "cab"]
 IMAGES = list(np.random.default_rng(0).integers(0, 256, (2, 96, 160, 3), np.uint8))
@@ -130,6 +132,35 @@ def yoloe_and_yolo_world_get_the_prompts_unless_they_have_classes_of_their_own()
         assert adapter("ultralytics_yolo.py", folder)["CLASSES"] == ["helmet"]
 
 
+def yolo_keeps_every_detection_of_a_crowded_batch_however_long_nms_takes():
+    for architecture in ("yolo11n", "yolo11n-seg", "yolo26n"):
+        folder = FOLDER / f"crowded-{architecture}"
+        folder.mkdir()
+        network = YOLO(f"{architecture}.yaml")
+        head = network.model.model[-1]
+        with torch.no_grad():
+            # Each of the 12 x 20 + 24 x 40 coarser anchors finds a box of one cell, so none suppresses another.
+            for prefix in ("", "one2one_"):
+                for level, branch in enumerate(getattr(head, f"{prefix}cv3", [])):
+                    branch[-1].weight.zero_()
+                    branch[-1].bias.fill_(-20)[0] = 3 if level else -20
+                for branch in getattr(head, f"{prefix}cv2", []):
+                    branch[-1].weight.zero_()
+                    branch[-1].bias.fill_(-20).view(4, -1)[:, :2] = 0.5
+            if hasattr(head, "proto"):
+                head.proto.cv3.bn.bias.fill_(1)
+                for branch in head.cv4:
+                    branch[-1].bias.fill_(1)
+        network.save(folder / "weights.pt")
+        detect = adapter("ultralytics_yolo.py", folder)["load"]("cpu", [])
+
+        with mock.patch.object(nms, "time", types.SimpleNamespace(time=itertools.count(step=10).__next__)):
+            results = detect(IMAGES)
+
+        assert [len(found["xyxy"]) for found in results] == [1200, 1200], (architecture, len(results[1]["xyxy"]))
+        assert_accepted(results)
+
+
 def a_pytorch_without_a_gpu_takes_the_cpu_only_if_the_device_was_left_open():
     folder = shutil.copytree(CHECKPOINTS / "yolos", FOLDER / "yolos")
     file = shutil.copy(RESOURCES / "adapters/transformers_detection.py", folder / "model.py")
@@ -144,3 +175,4 @@ mask2former_sees_a_frame_at_its_makers_size_and_keeps_a_small_mask()
 sam3_encodes_each_prompt_once_and_enlarges_one_mask_at_a_time()
 owl_encodes_its_prompts_once_and_prepares_images_on_its_device()
 yoloe_and_yolo_world_get_the_prompts_unless_they_have_classes_of_their_own()
+yolo_keeps_every_detection_of_a_crowded_batch_however_long_nms_takes()

@@ -204,7 +204,8 @@ def yolo(name, images):
         branch[-1].bias.fill_(-5)
     model.save(OUT / f"{name}.pt")
     for image in images:
-        [one] = YOLO(OUT / f"{name}.pt").predict(image, conf=THRESHOLD, retina_masks=True, verbose=False)
+        saved = YOLO(OUT / f"{name}.pt")
+        [one] = saved.predict(image, conf=THRESHOLD, max_det=30_000, retina_masks=True, verbose=False)
         names = [one.names[int(label)] for label in one.boxes.cls]
         yield found(one.boxes.xyxy, one.boxes.conf, names, one.masks.data if one.masks else None)
 
