@@ -35,6 +35,9 @@ final class UnreadTimes {
     private static final Pattern ENDING = Pattern.compile(
             ".*(end|ende|stop|out|to|bis|fin|len|length|dur|duration|frames|framecount|secs|seconds)" + UNITS);
 
+    private static final Pattern START_WORD = Pattern.compile("start|begin|^s(?=(t|time|frame)?$)");
+    private static final Pattern PLACE_OR_DATE = Pattern.compile(".*(lat|latitude|lon|lng|longitude|[xyz]|year|date)");
+
     private static final String TIME = "-?\\d+(:\\d+)*([.,;]\\d+)?[fs]?";
     private static final Pattern ONE_TIME = Pattern.compile(TIME);
     private static final Pattern NUMERIC = Pattern.compile("PT\\d|[-\\[({\"']*\\d|[\\[{]");
@@ -121,9 +124,20 @@ final class UnreadTimes {
                 && !text.matches("\\d{10}.*")
                 && !(heading.equals("time") && cells.row().cells().containsKey("date"));
         return EDGE.matcher(heading).matches()
+                || hasMatchingEnd(cells, heading)
                 || (hasStart && ENDING.matcher(heading).matches())
                 || moment
                 || (range && (RANGES.matcher(heading).matches() || text.matches("(?s)\\d+:.*")));
+    }
+
+    /** Whether a start has an end whose heading is otherwise the same, and both are neither places nor dates. */
+    private static boolean hasMatchingEnd(Cells cells, String heading) {
+        String end =
+                START_WORD.matcher(heading).replaceFirst(word -> word.group().equals("s") ? "e" : "end");
+        return !end.equals(heading)
+                && cells.isTime(heading)
+                && cells.isTime(end)
+                && !PLACE_OR_DATE.matcher(heading).matches();
     }
 
     /** Whether two neighbouring cells are a start and an end, whatever their headings say. */

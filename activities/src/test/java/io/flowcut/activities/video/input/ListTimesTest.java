@@ -82,6 +82,8 @@ class ListTimesTest {
             csv   => path,onset,offset~a.mp4,1,2                               => under "onset"
             csv   => path,offset,duration~a.mp4,1,2                            => under "offset"
             csv   => path,clip_start_us,clip_end_us~a.mp4,1000000,2000000      => under "clip_start_us"
+            csv   => path,start_relative,end_relative~a.mp4,1,2                => under "start_relative"
+            csv   => path,s,e~a.mp4,1.5,2.5                                    => under "s"
             csv   => path,first_frame,last_frame~a.mp4,1,2                     => under "first_frame"
             csv   => path,start,to~a.mp4,1,2                                   => under "to"
             csv   => path,start_frame,num_frames~a.mp4,1,2                     => under "num_frames"
@@ -120,7 +122,7 @@ class ListTimesTest {
     @ParameterizedTest
     @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
             csv   => path,duration,frames,width,height~a.mp4,12.5,300,720,1280~b.mp4,0:13,325,720,1280
-            csv   => path,date,time,utc_offset,start_lat~a.mp4,2024-05-01,10:00:05,2,48.1~b.mp4,2024-05-02,11:00:00,2,48.2
+            csv   => path,date,time,utc_offset,start_lat,end_lat~a.mp4,2024-05-01,10:00:05,2,48.1,48.2~b.mp4,2024-05-02,11:00:00,2,48.2,48.3
             csv   => path,timestamp,gender,weekend,from~a.mp4,1714557600,1,0,camera 3~b.mp4,2024-05-01 10:00,2,1,camera 4
             csv   => ,path,label~0,a.mp4,3~1,b.mp4,7
             csv   => 0,a.mp4,3~1,b.mp4,7
