@@ -2,10 +2,8 @@ package io.flowcut.activities.formats.export;
 
 import static org.apache.parquet.schema.LogicalTypeAnnotation.stringType;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.dataformat.csv.CsvFactory;
-import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
 import com.google.common.io.Closer;
+import io.flowcut.activities.output.CsvWriter;
 import io.flowcut.activities.output.packed.ParquetFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,9 +13,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
-import java.util.regex.Pattern;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.example.data.simple.SimpleGroup;
 import org.apache.parquet.hadoop.ParquetWriter;
@@ -29,12 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The columns of a table, and the CSV and Parquet files that its rows go to, one at a time. Null and NaN are empty cells. The files are whole once it is closed. */
 final class Table<T> implements Closeable {
-
-    /** What a spreadsheet takes for a formula, a number, a date or a truth value, and pandas for a missing value. */
-    private static final Pattern NO_TEXT = Pattern.compile("(?is)[\\s=+\\-@'#<].*"
-            + "|(?=.*\\d)[^\\p{L}_]*+(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]{0,6}[^\\p{L}_]*+"
-            + "|[^\\p{L}_]++([et][^\\p{L}_]++)?(z|[ap]m?)?"
-            + "|true|false|n/?a|nan|null|none|inf|infinity");
 
     private final List<Type> types = new ArrayList<>();
     private final List<Function<T, @Nullable Object>> cells = new ArrayList<>();
@@ -83,26 +75,21 @@ final class Table<T> implements Closeable {
         return Math.rint(value * steps) / steps + 0.0;
     }
 
-    /** A name as a cell of CSV, which has no types: an apostrophe keeps it text where it would not stay so. */
-    static String asText(String name) {
-        return NO_TEXT.matcher(name).matches() ? "'" + name : name;
-    }
-
     /** @param ascii whether all text is; Excel reads other text as UTF-8 only after a byte order mark */
     void toCsv(OutputStream out, boolean ascii) throws IOException {
         out.write((ascii ? "" : "\uFEFF").getBytes(StandardCharsets.UTF_8));
-        CsvFactory factory = new CsvFactory().enable(CsvGenerator.Feature.STRICT_CHECK_FOR_QUOTING);
-        JsonGenerator csv = factory.createGenerator(out);
-        closer.register(csv);
-        csv.writeArray(types.stream().map(Type::getName).toArray(String[]::new), 0, types.size());
+        CsvWriter csv = closer.register(new CsvWriter(out));
+        csv.write(types.stream().map(Type::getName).map(CsvWriter::asText).toList());
         Map<String, String> texts = new HashMap<>();
         formats.add(row -> {
-            csv.writeStartArray();
+            List<String> line = new ArrayList<>(row.size());
             for (Object value : row) {
-                Object cell = value instanceof String text ? texts.computeIfAbsent(text, Table::asText) : value;
-                csv.writeObject(cell == null ? "" : cell);
+                line.add(
+                        value instanceof String text
+                                ? texts.computeIfAbsent(text, CsvWriter::asText)
+                                : Objects.toString(value, ""));
             }
-            csv.writeEndArray();
+            csv.write(line);
         });
     }
 
