@@ -2,15 +2,20 @@ package io.flowcut.activities.label;
 
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.classes.ClassDefinitions;
+import io.flowcut.activities.video.FrameClock;
+import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.ClassNames;
+import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.dataset.DatasetResult;
 import io.flowcut.workflows.dataset.VideoOutcome;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.Naming;
 import io.flowcut.workflows.video.StepStats;
+import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.Warning;
 import java.util.ArrayList;
@@ -30,8 +35,11 @@ final class DatasetTotals {
     /** Failures and warnings beyond so many are counted, but not listed. */
     private static final int MAX_LISTED = 100;
 
+    private static final int NAMED = 3;
+
     private final List<FailedVideo> failures = new ArrayList<>();
     private final List<Warning> warnings = new ArrayList<>();
+    private final List<String> byAssumedRate = new ArrayList<>();
     private final Map<String, StepStats> stats = new LinkedHashMap<>();
     private final Map<String, Long> byClass = new HashMap<>();
     private final Map<String, Map<String, Long>> byBatch = new TreeMap<>();
@@ -70,9 +78,22 @@ final class DatasetTotals {
         if (video.kept().isEmpty()) {
             video.stats().forEach(step -> stats.merge(step.step(), step, StepStats::plus));
             video.info().warningsAsData().forEach(this::warn);
+            if (wasChosenByAssumedRate(video.info())) {
+                byAssumedRate.add(video.videoId());
+            }
         } else {
             unnamed |= video.origin().orElseThrow().settings().containsKey("classes.keepUnnamed");
         }
+    }
+
+    /** Whether seconds or a rate chose the frames of a video that has no timestamps. */
+    private static boolean wasChosenByAssumedRate(VideoInfo video) {
+        FootageConfig settings = video.source().settings();
+        boolean inSeconds = Stream.of(settings.start(), settings.end())
+                .anyMatch(time -> !FootageConfig.isFrame(time) && FootageConfig.value(time) > 0);
+        return (inSeconds || settings.fps() > 0)
+                && video.frames() > 1
+                && video.footage().timeSource().equals(Footage.ASSUMED);
     }
 
     /** A PNG has no room for all ids. */
@@ -156,6 +177,13 @@ final class DatasetTotals {
 
     List<Warning> warnings() {
         List<Warning> listed = new ArrayList<>(warnings);
+        if (!byAssumedRate.isEmpty()) {
+            listed.add(new Warning(
+                    Warning.OTHER,
+                    byAssumedRate.stream().limit(MAX_LISTED).toList(),
+                    FolderListing.some(byAssumedRate, NAMED) + ": " + FrameClock.ASSUMPTION
+                            + " for the start, the end and --fps; a range can be given in frames, such as 250f"));
+        }
         if (unlistedWarnings > 0) {
             listed.add(Warning.ofOutput(Warning.OTHER, unlistedWarnings + " more warnings"));
         }

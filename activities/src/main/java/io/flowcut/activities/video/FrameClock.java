@@ -28,6 +28,9 @@ public record FrameClock(
         double pixelAspect,
         List<String> warnings,
         NavigableSet<Integer> afterPauses) {
+    /** How a message begins that reports the use of {@link VideoIndex#USUAL_RATE}. */
+    public static final String ASSUMPTION = "the frames have no timestamps, so 25 frames per second is assumed";
+
     /** Of frames about which nothing is known. */
     public static final FrameClock USUAL = new FrameClock(
             frame -> frame / VideoIndex.USUAL_RATE,

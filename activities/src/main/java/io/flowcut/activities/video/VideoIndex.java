@@ -44,7 +44,7 @@ public sealed interface VideoIndex {
         return frame -> frame / USUAL_RATE;
     }
 
-    /** Whether {@link #seconds} come from the video, and not from {@link #USUAL_RATE}. Tables say which, and warn of the second. */
+    /** Whether {@link #seconds} come from the video, and not from {@link #USUAL_RATE}. Only such seconds may be reported as measurements. */
     default boolean hasTimes() {
         return false;
     }

@@ -1,9 +1,6 @@
 package io.flowcut.worker.selection;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.csv.CsvFactory;
-import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
@@ -12,6 +9,7 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.CsvWriter;
 import io.flowcut.activities.select.ClipChoice;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FootageConfig;
@@ -45,33 +43,41 @@ final class ClipList {
         this.folder = folder;
     }
 
-    /** @param recordings in the order of the choice */
-    void write(ClipChoice choice, List<VideoSource> recordings, OutputStream out) throws IOException {
+    /**
+     * @param recordings in the order of the choice
+     * @param untimed the recordings without timestamps, whose clips are given in frames
+     */
+    void write(ClipChoice choice, List<VideoSource> recordings, Set<VideoSource> untimed, OutputStream out)
+            throws IOException {
         Set<String> columns = new LinkedHashSet<>(List.of("path", "start", "end", "reason"));
         List<Map<String, String>> rows = new ArrayList<>();
         for (ClipChoice.Clip clip : choice.clips()) {
             VideoSource video = recordings.get(clip.recording());
             Map<String, String> row = new LinkedHashMap<>(settings.computeIfAbsent(video, this::settingsOf));
-            row.put("path", Location.of(video.uri()).toString());
-            row.put("start", String.format(Locale.ROOT, "%.3f", clip.start()));
-            row.put("end", String.format(Locale.ROOT, "%.3f", clip.end()));
+            row.put("path", path(Location.of(video.uri())));
+            boolean inFrames = untimed.contains(video);
+            row.put("start", inFrames ? clip.frames().first() + "f" : String.format(Locale.ROOT, "%.3f", clip.start()));
+            row.put("end", inFrames ? clip.frames().end() + "f" : String.format(Locale.ROOT, "%.3f", clip.end()));
             row.put("reason", clip.reason().text());
             columns.addAll(row.keySet());
             rows.add(row);
         }
-        try (JsonGenerator csv = new CsvFactory()
-                .enable(CsvGenerator.Feature.STRICT_CHECK_FOR_QUOTING)
-                .createGenerator(out)) {
-            csv.writeArray(columns.toArray(String[]::new), 0, columns.size());
+        try (CsvWriter csv = new CsvWriter(out)) {
+            csv.write(List.copyOf(columns));
             for (Map<String, String> row : rows) {
-                csv.writeArray(
-                        columns.stream()
-                                .map(column -> row.getOrDefault(column, ""))
-                                .toArray(String[]::new),
-                        0,
-                        columns.size());
+                csv.write(columns.stream()
+                        .map(column -> row.getOrDefault(column, ""))
+                        .toList());
             }
         }
+    }
+
+    /** An apostrophe would change a path, so a local path in which a spreadsheet could find a formula becomes a URI with escapes. */
+    private static String path(Location video) {
+        String plain = video.toString();
+        return video.path().isEmpty() || CsvWriter.asText(plain).equals(plain)
+                ? plain
+                : video.uri().replace(";", "%3B");
     }
 
     /** The cells for the settings that differ from the defaults. */

@@ -13,6 +13,8 @@ import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.activities.select.ClipChoice;
 import io.flowcut.activities.select.ClipChooser;
 import io.flowcut.activities.select.StoredScans;
+import io.flowcut.activities.video.FrameClock;
+import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.worker.report.SelectionReport;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.api.SelectResult;
@@ -24,14 +26,18 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Chooses the clips of a selection from the stored scans, and writes its list, its report and its table. They appear when all are written. */
 public final class SelectionOutput {
     /** Bounds the payload of the result. The report has all failures and warnings. */
     private static final int MOST_LISTED = 100;
+
+    private static final int NAMED = 3;
 
     /** Any selection may replace the files of an earlier one, as long as nobody has changed them. */
     private static final Map<String, String> FILES =
@@ -44,6 +50,7 @@ public final class SelectionOutput {
     private final ScanReader reader;
     private final StepProgress progress;
     private final List<VideoSource> recordings = new ArrayList<>();
+    private final Set<VideoSource> untimed = new LinkedHashSet<>();
     private final List<String> warnings;
 
     /** @param failed the videos that the workers could not scan */
@@ -83,7 +90,7 @@ public final class SelectionOutput {
                             failures.stream().map(failure -> "skipped " + failure.message()), warnings.stream())
                     .toList();
             new SelectionReport(opened.name(), choice, notes, images::read).write(report.stream());
-            new ClipList(storage, folder).write(choice, recordings, list.stream());
+            new ClipList(storage, folder).write(choice, recordings, untimed, list.stream());
             // A refusal of the files must not cost the scans.
             kept.commit(opened.output());
             List.of(table, report, list).forEach(FileSystem.Draft::commit);
@@ -113,6 +120,11 @@ public final class SelectionOutput {
         ClipChoice choice = chooser.choose(asked.clips());
         // These come first, since the result has only the first warnings.
         unlike.warning().ifPresent(warning -> warnings.add(0, warning));
+        if (!untimed.isEmpty()) {
+            List<String> names = untimed.stream().map(VideoSource::videoId).toList();
+            warnings.addFirst(FolderListing.some(names, NAMED) + ": " + FrameClock.ASSUMPTION
+                    + " for --seconds and all other times; " + OutputNames.CLIPS + " gives frame numbers");
+        }
         if (choice.clips().size() < asked.clips()) {
             warnings.add(
                     0,
@@ -126,6 +138,10 @@ public final class SelectionOutput {
     private void add(ScanReader.Read read, ClipChooser chooser, ScanTable rows) {
         String path = read.video().path();
         recordings.add(read.source());
+        boolean timed = read.video().listed().index().hasTimes();
+        if (!timed) {
+            untimed.add(read.source());
+        }
         chooser.add(path, read.scan());
         read.video().listed().video().warnings().forEach(warning -> warnings.add(path + ": " + warning));
         if (read.result().lostFrames() > 0) {
@@ -133,7 +149,7 @@ public final class SelectionOutput {
                     + " could not be scanned");
         }
         try {
-            rows.add(path, read.scan());
+            rows.add(path, read.scan(), timed);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -162,9 +162,35 @@ class TableExportTest extends CommandTest {
         labels("cage", new Track(1, 1, List.of(new TrackMask(0, diagonal, 1), new TrackMask(1, upright, 1))));
         assertThat(export()).isZero();
         assertThat(numbers("positions", "orientation")).containsExactly(45, 90);
-        assertThat(err.toString()).contains("cage: the frames have no timestamps, so 25 frames per second is assumed");
-        assertThat(column("tracks", "time_source")).containsExactly("assumed");
         assertThat(column("tracks", "scale_source")).containsExactly("pixels");
+    }
+
+    @Test
+    void framesWithoutTimestampsHaveNoTimesOrSpeedsUntilARateIsGiven() throws IOException {
+        labels("cage", along(1, 20, 120), along(2, 20));
+
+        assertThat(export("--zone=east=50%,0,50%,100%")).isZero();
+
+        for (String name : List.of("time", "speed")) {
+            assertThat(column("positions", name)).as(name).containsExactly("", "", "");
+        }
+        for (String name : List.of(
+                "start_time", "end_time", "duration", "mean_speed", "max_speed", "time_in_east", "first_in_east")) {
+            assertThat(column("tracks", name)).as(name).containsExactly("", "");
+        }
+        assertThat(numbers("tracks", "distance")).containsExactly(100, 0);
+        assertThat(numbers("tracks", "entries_east")).containsExactly(1, 0);
+        assertThat(column("tracks", "time_source")).containsOnly("assumed");
+        assertThat(err.toString()).contains("cage: the frames have no timestamps", "--frame-rate");
+    }
+
+    @Test
+    void aNameWithSemicolonsStaysOneCellAndHoldsNoFormula() throws IOException {
+        labels("cage", new Track(1, 1, along(1, 20).masks(), new TrackClass("car;=2+2;", null)));
+
+        assertThat(export()).isZero();
+
+        assertThat(folder.resolve("tables/tracks.csv")).content().contains("\ncage,1,\"car;'=2+2;\",");
     }
 
     @Test

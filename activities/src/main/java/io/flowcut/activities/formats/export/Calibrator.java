@@ -37,8 +37,8 @@ record Calibrator(DatasetImages images, Optional<Double> frameRate, Optional<Sca
         Stated stated = images.source(video).map(this::stated).orElse(new Stated(FrameClock.USUAL, 0));
         FrameClock clock = frameRate.map(stated.clock()::at).orElse(stated.clock());
         if (!clock.isKnown()) {
-            warn.accept("the frames have no timestamps, so 25 frames per second is assumed; set the true rate"
-                    + " with --frame-rate");
+            warn.accept(
+                    "the frames have no timestamps, so times and speeds are left empty; set the frame rate with --frame-rate or in the review");
         }
         clock.warnings().forEach(line -> warn.accept(line + "; use --frame-rate to set a constant rate instead"));
         String ofTime = clock.isKnown() ? Footage.FROM_FILE : Footage.ASSUMED;
@@ -107,7 +107,7 @@ record Calibrator(DatasetImages images, Optional<Double> frameRate, Optional<Sca
             return stated(images.labelled(source));
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
-            // One such video in a collection does not keep the others from being measured. Its times count as assumed.
+            // One such video in a collection does not keep the others from being measured. Its times are left empty.
             if (frameRate.isEmpty() && interval == 0 && !images.wasRestored(source)) {
                 throw new FlowCutException(
                         e.type(),

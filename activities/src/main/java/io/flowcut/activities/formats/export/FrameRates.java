@@ -17,19 +17,15 @@ record FrameRates(Export export, DatasetImages images) {
 
     private static final double FASTEST = 240;
 
-    /** The rate of the labelled frames of a video. Where the labels do not know it, it is the usual rate, and the user is told. */
+    /** The rate of the labelled frames of a video. */
     double ofLabelled(LabelledVideo video) {
-        OptionalDouble known = knownRate(video);
-        if (known.isEmpty()) {
-            noteOnce("a rate of 25 frames per second is assumed for videos without timestamps");
-        }
-        return rounded(labelledShare(video) * known.orElse(VideoIndex.USUAL_RATE));
+        return rounded(labelledShare(video) * rate(video));
     }
 
     /** The rate for a copy that has the labelled frames of a video alone. */
     double played(LabelledVideo video) {
 
-        double rate = rounded(knownRate(video).orElse(VideoIndex.USUAL_RATE));
+        double rate = rounded(rate(video));
         if (rate < SLOWEST || rate > FASTEST) {
             noteOnce("time-lapses and high-speed recordings are played at a rate of 25 frames per second");
             rate = VideoIndex.USUAL_RATE;
@@ -42,8 +38,13 @@ record FrameRates(Export export, DatasetImages images) {
         return labelled.length < 2 ? 1 : (labelled.length - 1.0) / (labelled[labelled.length - 1] - labelled[0]);
     }
 
-    private OptionalDouble knownRate(LabelledVideo video) {
-        return clock(video).rate(video.frames());
+    /** Where the labels do not know the rate of a video, it is the usual rate, and the user is told. */
+    private double rate(LabelledVideo video) {
+        OptionalDouble known = clock(video).rate(video.frames());
+        if (known.isEmpty()) {
+            noteOnce("a rate of 25 frames per second is assumed for videos without timestamps");
+        }
+        return known.orElse(VideoIndex.USUAL_RATE);
     }
 
     private FrameClock clock(LabelledVideo video) {

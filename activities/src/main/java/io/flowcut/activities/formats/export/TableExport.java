@@ -228,6 +228,11 @@ final class TableExport {
                 .flag("checked", checked);
     }
 
+    /** A time or a speed, which is empty for a video whose frame rate is not known. */
+    private static ToDoubleFunction<MeasuredTrack> timed(ToDoubleFunction<MeasuredTrack> cell) {
+        return row -> row.video.clock().isKnown() ? cell.applyAsDouble(row) : Double.NaN;
+    }
+
     /** Columns that a release adds come after all of the earlier ones, since programs count them. */
     private static Table<MeasuredTrack> withSources(Table<MeasuredTrack> table) {
         return table.text("time_source", row -> row.video.calibration().timeSource())
@@ -238,7 +243,7 @@ final class TableExport {
         Table<MeasuredTrack> table = new Table<MeasuredTrack>()
                 .text("video", row -> row.video.name())
                 .whole("frame", row -> row.now().frame())
-                .number("time", row -> row.now().time());
+                .number("time", timed(row -> row.now().time()));
         described(table, MeasuredTrack::score, MeasuredTrack::isChecked)
                 .number("x", row -> row.now().shape().x())
                 .number("y", row -> row.now().shape().y())
@@ -250,7 +255,7 @@ final class TableExport {
                 .number("major_axis", row -> 4 * Math.sqrt(row.now().shape().major()))
                 .number("minor_axis", row -> 4 * Math.sqrt(row.now().shape().minor()))
                 .number("orientation", row -> row.now().shape().degrees())
-                .number("speed", row -> row.speed)
+                .number("speed", timed(row -> row.speed))
                 .text("unit", row -> row.video.unit());
         if (!zones.isEmpty()) {
             table.text("zone", row -> row.zone);
@@ -266,27 +271,28 @@ final class TableExport {
                 .whole("parent", row -> row.track.parent() == 0 ? null : row.track.parent())
                 .whole("first_frame", row -> row.first().frame())
                 .whole("last_frame", row -> row.now().frame())
-                .number("start_time", row -> row.first().time())
-                .number("end_time", row -> row.now().time())
+                .number("start_time", timed(row -> row.first().time()))
+                .number("end_time", timed(row -> row.now().time()))
                 .whole("frames", row -> row.frames)
                 .whole("gaps", row -> row.gaps)
-                .number("duration", row -> row.duration)
+                .number("duration", timed(row -> row.duration))
                 .number("distance", MeasuredTrack::distance)
                 .number("displacement", MeasuredTrack::displacement)
-                .number("mean_speed", row -> row.distance() / row.timeMoved)
-                .number("max_speed", row -> row.maxSpeed)
+                .number("mean_speed", timed(row -> row.distance() / row.timeMoved))
+                .number("max_speed", timed(row -> row.maxSpeed))
                 .number("mean_area", row -> row.areas / row.frames)
                 .text("unit", row -> row.video.unit());
         for (String zone : zones) {
             table.number(
                             "time_in_" + zone,
-                            row -> row.visits(zone).map(in -> in.seconds).orElse(Double.NaN))
+                            timed(row -> row.visits(zone).map(in -> in.seconds).orElse(Double.NaN)))
                     .whole(
                             "entries_" + zone,
                             row -> row.visits(zone).map(in -> in.entries).orElse(null))
                     .number(
                             "first_in_" + zone,
-                            row -> row.visits(zone).map(in -> in.firstTime).orElse(Double.NaN));
+                            timed(row ->
+                                    row.visits(zone).map(in -> in.firstTime).orElse(Double.NaN)));
         }
         directions.forEach(direction -> table.whole("crossings_" + direction, row -> row.crossings(direction)));
         return table;

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.View;
 import io.flowcut.workflows.ArtifactRef;
@@ -48,7 +49,7 @@ public record Selection(VideoSource source, ArtifactStore store) {
             String to = settings.end().isEmpty() ? "the end" : settings.end();
             String last = String.format(Locale.ROOT, "%.2f seconds", seconds.applyAsDouble(frames - 1));
             throw refusal("there is no frame from " + from + " to " + to + "; the video has " + frames
-                    + " frames, the last at " + last);
+                    + " frames, the last at " + last + (index.hasTimes() ? "" : "; " + FrameClock.ASSUMPTION));
         }
         return new FrameSampler(new LabelledFrames(first, end, 1), seconds, settings.fps()).process();
     }

@@ -22,18 +22,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ScanTableTest {
     @Test
-    void eachSampleIsARow(@TempDir Path folder) throws IOException {
+    void eachSampleIsARowThatHasSecondsOnlyIfItsVideoHasTimestamps(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("scan.parquet");
         try (ScanTable table = new ScanTable(Files.newOutputStream(file))) {
-            table.add("gate.mp4", Scans.of(1, ".a"));
-            table.add("yard.mp4", Scans.of(2, "."));
+            table.add("gate.mp4", Scans.of(1, ".a"), /* timed= */ true);
+            table.add("yard.mp4", Scans.of(2, "."), /* timed= */ false);
         }
 
         assertThat(rows(file))
                 .containsExactly(
                         "path: gate.mp4 shot: 0 frame: 10 seconds: 0.4 activity: 0.0 empty: true scene_change: 0.0",
                         "path: gate.mp4 shot: 0 frame: 35 seconds: 1.4 activity: 0.75 empty: false scene_change: 0.0",
-                        "path: yard.mp4 shot: 0 frame: 10 seconds: 0.4 activity: 0.0 empty: true scene_change: 0.0");
+                        "path: yard.mp4 shot: 0 frame: 10 activity: 0.0 empty: true scene_change: 0.0");
     }
 
     private static List<String> rows(Path file) throws IOException {
