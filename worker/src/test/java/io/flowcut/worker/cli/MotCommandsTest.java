@@ -196,10 +196,11 @@ class MotCommandsTest extends CommandTest {
                 "0,0,80,64");
         succeed("export", path("out"), "--format", "mots", "--out", path("mots.txt"));
 
+        String wholeFrame = " 10000 10 64 96 " + Rle.full(96, 64).compressed();
         String outside =
                 " 10000 10 64 96 " + Rle.full(16, 64).placed(80, 0, 96, 64).compressed();
         assertThat(Files.readAllLines(folder.resolve("mots.txt")))
-                .noneMatch(line -> line.startsWith("1 "))
+                .startsWith("1" + wholeFrame, "2" + wholeFrame)
                 .contains("6" + outside);
         text("more.txt", Files.readString(folder.resolve("mots.txt")).replace(" 10000 10 ", " 77 1 "));
         assertThat(evaluate("out", "more.txt").get("CLR_Pr").asDouble()).isEqualTo(1);

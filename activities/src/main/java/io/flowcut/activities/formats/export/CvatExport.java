@@ -45,6 +45,7 @@ public record CvatExport(LabelledDataset dataset, int every, PolygonLoss loss) {
             "\n    <polygon frame=\"%s\" keyframe=\"1\" outside=\"%s\" occluded=\"0\" points=\"%s\" z_order=\"0\"/>";
 
     static long write(Export export) {
+        export.noteUnlabelledFrames("coco, yolo and davis leave them out");
         CvatExport cvat = new CvatExport(export.dataset(), export.every(), export.loss());
         return export.toFileForEachVideo(".zip", (video, folder, file) -> cvat.write(video, List.of(), folder, file));
     }

@@ -5,23 +5,23 @@ import java.util.function.ToLongFunction;
 
 /** The formats of {@code flowcut export}, under the names that users type. A new one is a class, and a line here that declares all its traits. */
 public enum ExportFormat {
-    table(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, TableExport::write),
-    cvat(Unit.TRACKS, Images.NONE, Unlabelled.SILENT, CvatExport::write),
-    yolo(Unit.FRAMES, Images.FOR_TRAINING, Unlabelled.SILENT, YoloExport::write),
-    yolo_boxes(Unit.FRAMES, Images.FOR_TRAINING, Unlabelled.SILENT, YoloExport::writeBoxes),
-    mot(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, MotExport::writeBoxes),
-    mot_gt(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, MotExport::writeGroundTruth),
-    mots(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, MotExport::writeMasks),
-    coco(Unit.FRAMES, Images.FOR_TRAINING_UNLESS_JSON, Unlabelled.SILENT, CocoExport::write),
-    labelstudio(Unit.FRAMES, Images.SHOWN, Unlabelled.SILENT, LabelStudioExport::write),
-    mp4(Unit.FRAMES, Images.SHOWN, Unlabelled.SILENT, VideoExport::write),
-    ytvis(Unit.TRACKS, Images.NONE, Unlabelled.SILENT, YouTubeVisWriter::export),
-    ytvis_frames(Unit.FRAMES, Images.FOR_TRAINING, Unlabelled.SILENT, YouTubeVisFolder::write),
-    davis(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, DavisExport::write),
-    tiff(Unit.TRACKS, Images.NONE, Unlabelled.WARNS, LabelImageExport::writeStacks),
-    ctc(Unit.FRAMES, Images.NONE, Unlabelled.SILENT, LabelImageExport::writeChallenge),
-    rle(Unit.TRACKS, Images.NONE, Unlabelled.SILENT, RleExport::write),
-    examples(Unit.TRACKS, Images.SHOWN, Unlabelled.SILENT, ExampleExport::write);
+    table(Unit.FRAMES, Images.NONE, TableExport::write),
+    cvat(Unit.TRACKS, Images.NONE, CvatExport::write),
+    yolo(Unit.FRAMES, Images.FOR_TRAINING, YoloExport::write),
+    yolo_boxes(Unit.FRAMES, Images.FOR_TRAINING, YoloExport::writeBoxes),
+    mot(Unit.FRAMES, Images.NONE, MotExport::writeBoxes),
+    mot_gt(Unit.FRAMES, Images.NONE, MotExport::writeGroundTruth),
+    mots(Unit.FRAMES, Images.NONE, MotExport::writeMasks),
+    coco(Unit.FRAMES, Images.FOR_TRAINING_UNLESS_JSON, CocoExport::write),
+    labelstudio(Unit.FRAMES, Images.SHOWN, LabelStudioExport::write),
+    mp4(Unit.FRAMES, Images.SHOWN, VideoExport::write),
+    ytvis(Unit.TRACKS, Images.NONE, YouTubeVisWriter::export),
+    ytvis_frames(Unit.FRAMES, Images.FOR_TRAINING, YouTubeVisFolder::write),
+    davis(Unit.FRAMES, Images.NONE, DavisExport::write),
+    tiff(Unit.FRAMES, Images.NONE, LabelImageExport::writeStacks),
+    ctc(Unit.FRAMES, Images.NONE, LabelImageExport::writeChallenge),
+    rle(Unit.TRACKS, Images.NONE, RleExport::write),
+    examples(Unit.TRACKS, Images.SHOWN, ExampleExport::write);
 
     /** What a format consists of: tracks with all their masks, or the labelled frames with all their objects. */
     private enum Unit {
@@ -40,23 +40,15 @@ public enum ExportFormat {
         FOR_TRAINING_UNLESS_JSON
     }
 
-    /** Whether the user is told of frames without labels, which readers of the format would take for frames without objects. */
-    private enum Unlabelled {
-        WARNS,
-        SILENT
-    }
-
     private final Unit unit;
     private final Images images;
-    private final Unlabelled unlabelled;
 
     @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
     private final ToLongFunction<Export> writer;
 
-    ExportFormat(Unit unit, Images images, Unlabelled unlabelled, ToLongFunction<Export> writer) {
+    ExportFormat(Unit unit, Images images, ToLongFunction<Export> writer) {
         this.unit = unit;
         this.images = images;
-        this.unlabelled = unlabelled;
         this.writer = writer;
     }
 
@@ -69,9 +61,6 @@ public enum ExportFormat {
     public long write(Export export) {
         long objects = writer.applyAsLong(export);
 
-        if (unlabelled == Unlabelled.WARNS && export.every() == 1) {
-            export.noteUnlabelledFrames("coco, yolo and davis leave them out");
-        }
         if (consistsOfFrames()) {
             export.noteFramesLeftOut();
         }
@@ -99,7 +88,7 @@ public enum ExportFormat {
 
     /** Whether it can keep every Nth frame alone, or in CVAT as keyframes. Tables measure the path from each frame to the next. */
     public boolean canSkipFrames() {
-        return (consistsOfFrames() && this != table) || this == cvat || this == tiff;
+        return (consistsOfFrames() && this != table) || this == cvat;
     }
 
     public boolean hasClasses() {

@@ -10,7 +10,6 @@ import io.flowcut.activities.output.LayeredMasks;
 import io.flowcut.activities.output.LayeredMasks.Layer;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.workflows.error.FlowCutException;
-import io.flowcut.workflows.video.FrameRange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** The tracks of a video as TIFF images of 16 bits. Their ids are the labels, unless one is too large; masks overlap as {@link LayeredMasks} has it. */
 final class LabelImageExport {
@@ -53,16 +51,22 @@ final class LabelImageExport {
         return ++highest;
     }
 
-    /** A stack for each video, with a page for each of its {@link #pages}. */
+    /** A stack for each video, with a page for each of its labelled frames. */
     static long writeStacks(Export export) {
         export.requireOwnNames(".tif");
+        noteIgnoredPixels(export);
         long total = export.dataset().videos().stream()
-                .mapToLong(video -> pages(export, video).length)
+                .mapToLong(video -> export.dataset().labelledFrames(video).length)
                 .sum();
         AtomicLong done = new AtomicLong();
         return export.toFileForEachVideo(".tif", (video, folder, file) -> {
             LabelImageExport images = new LabelImageExport(export, video);
-            int[] frames = pages(export, video);
+            int[] frames = export.dataset().labelledFrames(video);
+            if (hasGaps(frames)) {
+                export.note(
+                        video.name()
+                                + ": the stack has pages only for the exported frames, and each page's ImageDescription tag gives its frame");
+            }
             List<LabelMap> stack = new ComputedList<>(frames.length, page -> {
                 export.progress().at(done.incrementAndGet(), total);
                 return images.masks.paint(frames[page]);
@@ -72,22 +76,21 @@ final class LabelImageExport {
         });
     }
 
-    /** The frames of a stack: all that the dataset lists, or every so many of the labelled ones. */
-    private static int[] pages(Export export, LabelledVideo video) {
-        FrameRange listed = export.dataset().listed(video);
-        if (export.every() == 1) {
-            return IntStream.range(listed.first(), listed.end()).toArray();
+    /** Whether some frames are not all frames from 0 on. */
+    private static boolean hasGaps(int[] frames) {
+        return frames.length > 0 && frames[frames.length - 1] >= frames.length;
+    }
+
+    private static void noteIgnoredPixels(Export export) {
+        if (export.hasIgnoredPixels()) {
+            export.note("pixels outside the labelled region are 0, like background; davis marks them as void");
         }
-        int[] labelled = export.dataset().labelledFrames(video);
-        return IntStream.range(0, labelled.length)
-                .filter(i -> i % export.every() == 0)
-                .map(i -> labelled[i])
-                .toArray();
     }
 
     /** A result of the {@linkplain CellTracking Cell Tracking Challenge} for each video. */
     static long writeChallenge(Export export) {
         export.requireOwnNames("_RES");
+        noteIgnoredPixels(export);
         return export.inParallel(pipeline -> writeChallenge(export, pipeline));
     }
 
@@ -95,7 +98,7 @@ final class LabelImageExport {
         long objects = 0;
         for (LabelledVideo video : export.dataset().videos()) {
             int[] frames = export.dataset().labelledFrames(video);
-            if (frames.length > 0 && frames[frames.length - 1] >= frames.length) {
+            if (hasGaps(frames)) {
                 export.note(video.name()
                         + ": the labelled frames are numbered from 0, since the format has no room for others");
             }

@@ -11,9 +11,11 @@ import io.flowcut.activities.output.LayeredMasks;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
+import io.flowcut.workflows.video.FrameRange;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -77,6 +79,7 @@ final class MotExport {
             export.note(
                     "this is a tracker's result: as ground truth, TrackEval ignores rows with a score below 1; --format mot-gt writes ground truth");
         }
+        export.noteUnlabelledFrames("mot-gt leaves them out");
         mot.noteLimitsOfBoxes();
         return objects;
     }
@@ -114,7 +117,7 @@ final class MotExport {
         }
     }
 
-    /** {@code frame id class height width counts}; crowds and the pixels that were not looked at are the ignore region. */
+    /** {@code frame id class height width counts}; crowds, and the pixels and frames that were not labelled, are the ignore region. */
     static long writeMasks(Export export) {
         return new MotExport(export, Rows.MASKS).write();
     }
@@ -156,13 +159,23 @@ final class MotExport {
     private long write(LabelledVideo video, OutputFolder folder, String file) {
         SeenObjects seen = new SeenObjects(dataset, video);
         Rle ignored = dataset.coverage(video).ignored();
+        int[] labelled = dataset.labelledFrames(video);
+        // A frame without rows counts as empty, and only MOTS can say that a whole frame is to be ignored.
+        FrameRange listed = dataset.listed(video);
+        int[] frames = rows == Rows.MASKS
+                ? IntStream.range(listed.first(), listed.end()).toArray()
+                : labelled;
+        Rle wholeFrame = Rle.full(video.width(), video.height());
         folder.write(file, out -> {
             int written = 0;
-            for (int frame : dataset.labelledFrames(video)) {
+            for (int frame : frames) {
                 int number = rows == Rows.GROUND_TRUTH_BOXES ? ++written : frame + 1;
-                List<SeenObject> inFrame = new ArrayList<>(seen.in(frame));
+                boolean isLabelled = Arrays.binarySearch(labelled, frame) >= 0;
+                List<SeenObject> inFrame = new ArrayList<>(isLabelled ? seen.in(frame) : List.of());
                 inFrame.sort(Comparator.comparingLong(object -> object.track().id()));
-                String lines = rows == Rows.MASKS ? masks(number, inFrame, ignored) : boxes(number, inFrame);
+                String lines = rows == Rows.MASKS
+                        ? masks(number, inFrame, isLabelled ? ignored : wholeFrame)
+                        : boxes(number, inFrame);
                 out.write(lines.getBytes(StandardCharsets.US_ASCII));
             }
         });

@@ -149,4 +149,9 @@ public record Shape(
     private static int pixel(double coordinate, int side) {
         return (int) Math.max(0, Math.min(side, Math.round(coordinate + 0.01)));
     }
+
+    /** Whether it says that its frame was not labelled, as FlowCut's MOTS export does. */
+    public boolean ignoresWholeFrame() {
+        return kind == Kind.IGNORED && mask != null && mask.area() == (long) mask.width() * mask.height();
+    }
 }

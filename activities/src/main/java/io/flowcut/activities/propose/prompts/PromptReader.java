@@ -225,6 +225,9 @@ public final class PromptReader {
         Set<Shape.Kind> kinds = EnumSet.noneOf(Shape.Kind.class);
         try (JsonLines lines = new JsonLines(store)) {
             given.labels.forEach(label -> {
+                if (label.shape().ignoresWholeFrame()) {
+                    return;
+                }
                 Label.Image named = label.image();
                 Label.Image image = frames.map(frame -> new Label.Image(
                                 "", frame.applyAsInt(FrameNumbers.number(named)), named.width(), named.height()))

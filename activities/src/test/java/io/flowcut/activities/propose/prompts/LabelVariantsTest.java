@@ -110,6 +110,17 @@ class LabelVariantsTest {
     }
 
     @Test
+    void aFrameThatMotsIgnoresAsAWholeIsNotLabelledAsEmpty() {
+        String mask = " 60 80 " + Rle.full(20, 12).placed(10, 6, 80, 60).compressed() + "\n";
+        String ignored = " 10000 10 60 80 " + Rle.full(80, 60).compressed() + "\n";
+        job.file("mots/gate.txt", "0 1001 1" + mask + "1" + ignored + "2 1001 1" + mask);
+
+        try (VideoPrompts prompts = job.open(job.read("mots", "", 0, List.of(), job.video("gate")))) {
+            assertThat(prompts.frames()).containsExactly(0, 2);
+        }
+    }
+
+    @Test
     void aClassOfABenchmarkIsChosenByItsName() {
         String mask = " 60 80 " + Rle.full(20, 12).placed(10, 6, 80, 60).compressed() + "\n";
         job.file("mots/gate.txt", "0 1001 1" + mask + "0 2001 2" + mask + "0 10000 10" + mask);
