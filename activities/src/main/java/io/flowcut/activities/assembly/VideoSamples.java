@@ -11,7 +11,9 @@ import io.flowcut.activities.output.Thumbnails;
 import io.flowcut.activities.output.VideoEnds;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -76,6 +78,12 @@ final class VideoSamples {
             public IntStream framesWithObjects() {
                 progress.finished(0);
                 return segments.frames(source);
+            }
+
+            @Override
+            public Map<String, BitSet> framesByClass() {
+                progress.finished(0);
+                return segments.framesByClass(source);
             }
         };
     }

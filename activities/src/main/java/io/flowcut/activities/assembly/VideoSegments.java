@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -82,12 +83,27 @@ record VideoSegments(Path folder, AssemblyConfig config) {
     /** The frames that the segments of a source have, ascending. */
     IntStream frames(Source source) {
         BitSet frames = new BitSet();
+        scan(source, segment -> segment.frames().forEach(frames::set));
+        return frames.stream();
+    }
+
+    /** The frames in which a source has objects of each class. */
+    Map<String, BitSet> framesByClass(Source source) {
+        Map<String, BitSet> frames = new HashMap<>();
+        scan(
+                source,
+                segment -> segment.objects()
+                        .forEach(object -> segment.frames()
+                                .forEach(frames.computeIfAbsent(object.className(), name -> new BitSet())::set)));
+        return frames;
+    }
+
+    private void scan(Source source, Consumer<Segment> action) {
         try {
-            read(source, segment -> segment.segment().frames().forEach(frames::set));
+            read(source, selected -> action.accept(selected.segment()));
         } catch (IOException e) {
             throw FlowCutException.storage(folder.resolve(source.segments()), "cannot be read: " + e.getMessage(), e);
         }
-        return frames.stream();
     }
 
     /** That of each source of a video whose labels were sorted. */

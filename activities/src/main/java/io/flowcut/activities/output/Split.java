@@ -1,8 +1,11 @@
 package io.flowcut.activities.output;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import com.google.common.collect.SetMultimap;
 import com.google.common.graph.Traverser;
 import io.flowcut.activities.base.storage.Parallel;
@@ -10,10 +13,12 @@ import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.workflows.Markdown;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +41,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The rule by which assembly and exports divide videos between training and validation. The copies, parts and excerpts of a recording form a group, which
- * stays in one split. A group is kept for validation if its hash is below the share, so its split does not depend on the other groups. The exception is
- * a collection that would have objects in only one split: the group that is nearest to the threshold then crosses it, and a single group is
- * split by time ({@link TimeSplit}).
+ * stays in one split. A group is kept for validation if its hash is below the share, so its split does not depend on the other groups. There are two
+ * exceptions. The last group that has a class stays in training, and if no group is then kept for validation, the group nearest to the threshold that
+ * training can spare crosses it. If training can spare none, the groups are split by time ({@link TimeSplit}).
  */
 public final class Split {
 
@@ -81,6 +86,9 @@ public final class Split {
         List<Thumbnails> thumbnails();
 
         IntStream framesWithObjects();
+
+        /** The frames with objects of each class that the video has. */
+        Map<String, BitSet> framesByClass();
     }
 
     private record Sampled(Video video, FrameSample sample, double mean) {}
@@ -134,10 +142,7 @@ public final class Split {
         validation.forEach(video -> placements.put(video.content(), Placement.VALIDATION));
         if (validation.isEmpty()) {
             List<Link> links = Stream.concat(copies.stream(), parts.stream()).toList();
-            groups.stream()
-                    .filter(Group::hasObjects)
-                    .findFirst()
-                    .ifPresent(only -> placements.putAll(byTime(only.videos(), links)));
+            placements.putAll(byTime(groups.stream().filter(Group::hasObjects).toList(), links));
         }
         return placements;
     }
@@ -187,7 +192,15 @@ public final class Split {
             }
         }
         if (given || withObjects.size() > 1) {
-            withObjects.stream().limit(keptOf(withObjects)).forEach(group -> validation.addAll(group.videos()));
+            IdentityHashMap<Video, Set<String>> classes = classes(videos);
+            Multiset<String> inTraining = count(videos, classes);
+            Multiset<String> inValidation = count(validation, classes);
+            Multisets.removeOccurrences(inTraining, inValidation);
+            ClassCoverage coverage = new ClassCoverage();
+            coverage.add(inTraining.elementSet(), /* isValidation= */ false);
+            coverage.add(inValidation.elementSet(), /* isValidation= */ true);
+            coverage.warning().ifPresent(warn);
+            keptOf(withObjects, inTraining, classes).forEach(group -> validation.addAll(group.videos()));
         }
         if (!validation.isEmpty()) {
             empty.stream().filter(this::isBelowShare).forEach(group -> validation.addAll(group.videos()));
@@ -195,20 +208,47 @@ public final class Split {
         return validation;
     }
 
-    private Map<String, Placement> byTime(List<Video> recording, List<Link> links) {
-        Map<String, Placement> placements = TimeSplit.of(recording, links, share);
+    private IdentityHashMap<Video, Set<String>> classes(List<Video> videos) {
+        IdentityHashMap<Video, Set<String>> classes = new IdentityHashMap<>();
+        for (Video video : videos) {
+            alive.run();
+            classes.put(
+                    video,
+                    video.hasObjects()
+                            ? Set.copyOf(video.reader().framesByClass().keySet())
+                            : Set.of());
+        }
+        return classes;
+    }
+
+    /** How many of some videos have each class. */
+    private static Multiset<String> count(List<Video> videos, IdentityHashMap<Video, Set<String>> classes) {
+        Multiset<String> counts = HashMultiset.create();
+        videos.forEach(video -> counts.addAll(Objects.requireNonNull(classes.get(video))));
+        return counts;
+    }
+
+    /** Splits each recording that is long enough. */
+    private Map<String, Placement> byTime(List<Group> recordings, List<Link> links) {
+        Map<String, Placement> placements = new HashMap<>();
+        recordings.forEach(recording -> placements.putAll(TimeSplit.of(recording.videos(), links, share)));
         if (!placements.isEmpty()) {
-            long leftOut = recording.stream()
+            long leftOut = recordings.stream()
+                    .flatMap(recording -> recording.videos().stream())
                     .filter(Video::hasObjects)
                     .mapToLong(video -> {
-                        Placement placement = Objects.requireNonNull(placements.get(video.content()));
+                        Placement placement = placements.getOrDefault(video.content(), Placement.TRAINING);
                         return video.reader()
                                 .framesWithObjects()
                                 .filter(frame -> placement.of(frame).isEmpty())
                                 .count();
                     })
                     .sum();
-            warn.accept(oneRecording(oneOfEachContent(recording).size())
+            String cause = recordings.size() > 1
+                    ? "each recording has a class that no other has"
+                    : oneRecording(
+                            oneOfEachContent(recordings.getFirst().videos()).size());
+            warn.accept(cause
                     + ": its end is kept for validation, after a gap of " + Markdown.count(leftOut, "frame")
                     + " with objects; a model will score higher there than on other recordings");
         }
@@ -258,13 +298,24 @@ public final class Split {
         return group.position() < share;
     }
 
-    /** How many of the groups with objects are kept for validation. */
-    private long keptOf(List<Group> groups) {
-        if (groups.size() < 2) {
-            return Math.round(share * groups.size());
+    /**
+     * The groups with objects that are kept for validation.
+     *
+     * @param inTraining how many training videos have each class; those of the kept groups are subtracted
+     */
+    private List<Group> keptOf(
+            List<Group> groups, Multiset<String> inTraining, IdentityHashMap<Video, Set<String>> classes) {
+        long most = groups.size() < 2 ? Math.round(share * groups.size()) : groups.size() - 1;
+        List<Group> kept = new ArrayList<>();
+        for (Group group : groups) {
+            Multiset<String> own = count(group.videos(), classes);
+            boolean spare = own.elementSet().stream().allMatch(name -> inTraining.count(name) > own.count(name));
+            if (spare && kept.size() < most && (kept.isEmpty() || isBelowShare(group))) {
+                kept.add(group);
+                Multisets.removeOccurrences(inTraining, own);
+            }
         }
-        long below = groups.stream().filter(this::isBelowShare).count();
-        return Math.max(1, Math.min(below, groups.size() - 1));
+        return kept;
     }
 
     private static String recording(String uri) {
@@ -277,7 +328,8 @@ public final class Split {
 
     /** Why nothing was kept of so many videos with objects, although a share was asked for. */
     public static String whyNone(long videos) {
-        return oneRecording(videos) + ", which is too short to be split by time: nothing is kept for validation";
+        return oneRecording(videos) + (videos > 1 ? " or have classes of their own, and are" : ", which is")
+                + " too short to be split by time: nothing is kept for validation";
     }
 
     private static String oneRecording(long videos) {

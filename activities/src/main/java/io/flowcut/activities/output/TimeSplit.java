@@ -11,11 +11,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Splits one recording by time: its end is kept for validation, and a gap before that is left out, since neighbouring frames are nearly the same. The
  * files of the recording are put on one timeline first, so that a frame which several of them have is in one split. As the recording grows, the cut
- * moves later, so no training frame becomes a validation frame.
+ * moves later, so no training frame becomes a validation frame. The cut is late enough for training to get at least half of the frames of each class.
  */
 final class TimeSplit {
     /** The gap has one in so many of the frames with objects, within these limits. */
@@ -64,7 +65,7 @@ final class TimeSplit {
     /**
      * @param videos of one recording
      * @param links where they contradict each other, the first ones count
-     * @return the placement of each content; none where the recording is too short to be split
+     * @return the placement of each content; none where the recording is too short to be split, or where training would then lack a class
      */
     static Map<String, Placement> of(List<Video> videos, List<Link> links, double share) {
         // The frames of an edited video cannot be put on the timeline.
@@ -75,11 +76,21 @@ final class TimeSplit {
         List<Video> others = videos.stream()
                 .filter(video -> !edited.contains(video.content()))
                 .toList();
+        if (!edited.isEmpty() && !classes(others).containsAll(classes(videos))) {
+            return Map.of();
+        }
         Map<String, Placement> placements = new TimeSplit(others, links).cut(others, share);
         if (!placements.isEmpty()) {
             videos.forEach(video -> placements.putIfAbsent(video.content(), Placement.LEFT_OUT));
         }
         return placements;
+    }
+
+    private static Set<String> classes(List<Video> videos) {
+        return videos.stream()
+                .filter(Video::hasObjects)
+                .flatMap(video -> video.reader().framesByClass().keySet().stream())
+                .collect(Collectors.toSet());
     }
 
     private void tie(Link link) {
@@ -127,13 +138,43 @@ final class TimeSplit {
         if (cut == times.length || times[times.length - 1] + 1 - times[0] < ONE_IN * SHORTEST_GAP) {
             return placements;
         }
+        long last = times[times.length - 1];
         long start = times[cut];
-        long gap = start - times[Math.max(0, cut - times.length / ONE_IN)];
-        long end = start - Math.max(SHORTEST_GAP, Math.min(LONGEST_GAP, gap));
-        if (times[0] + 1 <= end) {
-            clips.forEach((content, clip) -> placements.put(
-                    content, new Placement(clip.firstFrameFrom((double) end), clip.firstFrameFrom((double) start))));
+        long gap = Math.clamp(start - times[Math.max(0, cut - times.length / ONE_IN)], SHORTEST_GAP, LONGEST_GAP);
+        long end = start - gap;
+        long needed = endForAllClasses(videos);
+        if (needed > end) {
+            end = needed;
+            // The gap may take only half of what is left.
+            start = Math.max(start, end + Math.clamp((last + 1 - end) / 2, SHORTEST_GAP, gap));
+        }
+        if (times[0] < end && start <= last) {
+            for (Clip clip : clips.values()) {
+                placements.put(
+                        clip.video.content(),
+                        new Placement(clip.firstFrameFrom((double) end), clip.firstFrameFrom((double) start)));
+            }
         }
         return placements;
+    }
+
+    /** The earliest end of training that leaves it half of the frames of each class. With a single class, the share alone decides. */
+    private long endForAllClasses(List<Video> videos) {
+        Map<String, LongStream.Builder> byClass = new HashMap<>();
+        for (Video video : videos.stream().filter(Video::hasObjects).toList()) {
+            Clip clip = Objects.requireNonNull(clips.get(video.content()));
+            video.reader()
+                    .framesByClass()
+                    .forEach((name, frames) -> frames.stream()
+                            .mapToLong(frame -> (long) Math.ceil(clip.time(frame)))
+                            .forEach(byClass.computeIfAbsent(name, any -> LongStream.builder())));
+        }
+        return byClass.size() < 2
+                ? Long.MIN_VALUE
+                : byClass.values().stream()
+                        .map(times -> times.build().sorted().distinct().toArray())
+                        .mapToLong(times -> times[(times.length - 1) / 2] + 1)
+                        .max()
+                        .orElseThrow();
     }
 }

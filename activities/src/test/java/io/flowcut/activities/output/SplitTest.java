@@ -3,6 +3,7 @@ package io.flowcut.activities.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.Plane;
@@ -12,6 +13,7 @@ import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,8 +34,25 @@ class SplitTest {
 
     /** Every frame of the video has an object. */
     private record Reader(
-            int frames, Optional<FrameSample> sample, Optional<VideoEnds> ends, Optional<Thumbnails> whole)
+            int frames,
+            Optional<FrameSample> sample,
+            Optional<VideoEnds> ends,
+            Optional<Thumbnails> whole,
+            Map<String, FrameRange> classes)
             implements Split.Reader {
+        Reader(int frames, Optional<FrameSample> sample, Optional<VideoEnds> ends, Optional<Thumbnails> whole) {
+            this(frames, sample, ends, whole, Map.of("object", new FrameRange(0, frames)));
+        }
+
+        @Override
+        public Map<String, BitSet> framesByClass() {
+            return Maps.transformValues(classes, range -> {
+                BitSet shown = new BitSet();
+                shown.set(range.first(), range.end());
+                return shown;
+            });
+        }
+
         @Override
         public List<Thumbnails> thumbnails() {
             return whole.stream().toList();
@@ -335,5 +354,68 @@ class SplitTest {
                         video("a", "camera_gate_240110_120000.mp4", true),
                         video("b", "camera_gate_240111_120000.mp4", true)))
                 .containsOnly(Set.of("a"), Set.of("b"));
+    }
+
+    private static Split.Video showing(String name, Optional<String> side, Map<String, FrameRange> classes) {
+        return new Split.Video(
+                name,
+                "file:///" + name,
+                100,
+                true,
+                side,
+                new Reader(100, Optional.empty(), Optional.empty(), Optional.empty(), classes));
+    }
+
+    private static Split.Video showing(String name, String... classes) {
+        return showing(name, Optional.empty(), Maps.toMap(List.of(classes), any -> new FrameRange(0, 100)));
+    }
+
+    @Test
+    void theOnlyVideoOfAClassIsTrainedOnAndAnotherIsKeptForValidation() {
+        assertThat(sides(showing("a", "car"), showing("b", "car", "person"))).containsOnly(Set.of("a"));
+        assertThat(sides(showing("a", "car"), showing("b", "car"), showing("c", "person")))
+                .containsOnly(Set.of("a"), Set.of("b"));
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void aRareClassMovesOnlyOneVideoOfALargeCollection() {
+        Set<String> byHash = validation(0.2, 0, numbered(100));
+        List<String> rare = byHash.stream().sorted().limit(2).toList();
+        List<Split.Video> videos = numbered(100).stream()
+                .map(video -> showing(video.content(), rare.contains(video.content()) ? "bear" : "deer"))
+                .toList();
+
+        Set<String> kept = validation(0.2, 0, videos);
+
+        assertThat(byHash).containsAll(kept);
+        assertThat(Sets.difference(byHash, kept)).singleElement().isIn(rare);
+    }
+
+    @Test
+    void videosThatEachHaveAClassOfTheirOwnAreSplitByTime() {
+        assertThat(place(0.2, 0, List.of(showing("a", "car"), showing("b", "person"))))
+                .isEqualTo(Map.of("a", new Placement(70, 80), "b", new Placement(70, 80)));
+        assertThat(warnings).singleElement().asString().contains("a class that no other has", "a gap of 20 frames");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 70, 80", "80, 90, 95", "99, 2147483647, 2147483647"})
+    void aSplitByTimeLeavesHalfOfALateClassInTraining(int appears, int trainingEnd, int validationStart) {
+        Map<String, FrameRange> classes = Map.of("car", new FrameRange(0, 100), "person", new FrameRange(appears, 100));
+
+        assertThat(place(0.2, 0, List.of(showing("a", Optional.empty(), classes))))
+                .containsEntry("a", new Placement(trainingEnd, validationStart));
+    }
+
+    @Test
+    void aGivenSplitIsKeptAndAClassThatItOnlyValidatesIsNamed() {
+        FrameRange all = new FrameRange(0, 100);
+        List<Split.Video> videos = List.of(
+                showing("a", Optional.of(Split.TRAIN), Map.of("car", all)),
+                showing("b", Optional.of(Split.VAL), Map.of("car", all, "person", all)));
+
+        assertThat(validation(0.2, 0, videos)).containsExactly("b");
+        assertThat(warnings).singleElement().asString().endsWith("cannot learn them: person");
     }
 }

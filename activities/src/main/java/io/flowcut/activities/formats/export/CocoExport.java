@@ -67,6 +67,7 @@ final class CocoExport {
             Function<LabelledVideo, String> sideOf = video -> all.validates(video) ? Split.VAL : Split.TRAIN;
             images.write(pipeline, folder, (video, frame) -> Optional.of("images/" + sideOf.apply(video) + "/"));
             export.noteDoubtfulMasks();
+            ExportSplit.noteUntrainedClasses(export);
             long objects = 0;
             for (String side : all.videos().stream().map(sideOf).distinct().toList()) {
                 LabelledDataset part =

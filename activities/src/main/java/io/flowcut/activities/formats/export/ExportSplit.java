@@ -4,17 +4,22 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import io.flowcut.activities.base.storage.SignOfLife;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
+import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.Recording;
 import io.flowcut.activities.objects.FrameRanges;
+import io.flowcut.activities.output.ClassCoverage;
 import io.flowcut.activities.output.FrameSample;
 import io.flowcut.activities.output.Placement;
 import io.flowcut.activities.output.Split;
 import io.flowcut.activities.output.Thumbnails;
 import io.flowcut.activities.output.VideoEnds;
 import io.flowcut.workflows.config.AssemblyConfig;
+import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,9 +54,40 @@ final class ExportSplit {
         if (!isGiven(export)) {
             export.note("nothing is kept for validation, since the dataset has all these videos in its training split");
         }
+        noteUntrainedClasses(export);
         return new ExportSplit(dataset.videos().stream()
                 .map(video -> dataset.validates(video) ? Placement.VALIDATION : Placement.TRAINING)
                 .toList());
+    }
+
+    /** Names the classes that the given split has only in validation. */
+    static void noteUntrainedClasses(Export export) {
+        LabelledDataset dataset = export.dataset();
+        // An export of the validation split alone is not meant for training.
+        if (!isGiven(export) || dataset.videos().stream().allMatch(dataset::validates)) {
+            return;
+        }
+        ClassCoverage coverage = new ClassCoverage();
+        for (LabelledVideo video : dataset.videos()) {
+            IntStream labelled = IntStream.of(dataset.labelledFrames(video));
+            coverage.add(framesByClass(dataset, video, labelled).keySet(), dataset.validates(video));
+        }
+        coverage.warning().ifPresent(export::note);
+    }
+
+    /** Those of some frames that show an object of each class. A crowd teaches no class. */
+    private static Map<String, BitSet> framesByClass(LabelledDataset dataset, LabelledVideo video, IntStream among) {
+        BitSet wanted = among.collect(BitSet::new, BitSet::set, BitSet::or);
+        Map<Integer, String> names = dataset.categoryNames();
+        Map<String, BitSet> frames = new HashMap<>();
+        for (LabelledTrack track : dataset.eachTrack(video)) {
+            String name = names.getOrDefault(track.category(), ClassNames.NONE);
+            track.masks().stream()
+                    .filter(mask -> !track.crowd() && mask.mask().area() > 0 && wanted.get(mask.frame()))
+                    .forEach(mask ->
+                            frames.computeIfAbsent(name, any -> new BitSet()).set(mask.frame()));
+        }
+        return frames;
     }
 
     /**
@@ -135,6 +171,11 @@ final class ExportSplit {
             return ofSameContent.size() > 1 && images.recording(video).isEmpty()
                     ? IntStream.empty()
                     : frames.apply(video);
+        }
+
+        @Override
+        public Map<String, BitSet> framesByClass() {
+            return ExportSplit.framesByClass(dataset, video, frames.apply(video));
         }
     }
 }
