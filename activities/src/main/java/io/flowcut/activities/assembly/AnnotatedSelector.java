@@ -56,6 +56,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,9 +111,23 @@ final class AnnotatedSelector {
                 Dropped dropped =
                         new Dropped(0, 0, 0, 0, empty, 0, 0, 0, new AssemblyResult.LeftOut(0, 0, 0, 0, 0, 0, leftOut));
                 return writer.commit(
-                        request.labels(), dropped, warnings(), List.copyOf(classes), summary.line(), set.classes());
+                        request.labels(),
+                        dropped,
+                        warnings(),
+                        List.copyOf(classes),
+                        summary.line(),
+                        searchedClasses(set));
             }
         });
+    }
+
+    /** The classes that the dataset lists. Without a list of its own, these are the classes of its masks, and those in a file beside its labels. */
+    private List<String> searchedClasses(LabelSet set) {
+        return set.classes().isEmpty()
+                ? Stream.concat(classes.stream(), set.classesBeside().stream())
+                        .distinct()
+                        .toList()
+                : set.classes();
     }
 
     /** A clause of the summary; empty where there are none. */

@@ -2,7 +2,6 @@ package io.flowcut.activities.assembly;
 
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
-import com.google.common.collect.Multimaps;
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.output.SearchedClasses;
@@ -24,6 +23,9 @@ import java.util.stream.Collectors;
 
 /** Keeps the videos out of a dataset that were not searched for all of its classes, since a model would learn their unlabelled objects as background. */
 final class UnsearchedVideos {
+    private static final String LIST_CLASSES =
+            "annotate any such objects and add these classes to the dataset's list (labels.txt if it has none)";
+
     private UnsearchedVideos() {}
 
     /**
@@ -53,32 +55,22 @@ final class UnsearchedVideos {
                     .forEach(group -> groups.put(selection, group.among(ids::contains)));
         }
         List<SearchedClasses> all = List.copyOf(groups.values());
-        List<SearchedClasses> ofOutputs = List.copyOf(Multimaps.filterKeys(
-                        groups, selection -> selection.listedClasses().isEmpty())
-                .values());
         List<String> warnings = new ArrayList<>();
         for (Map.Entry<SegmentSelection, SearchedClasses> entry : groups.entries()) {
             SegmentSelection selection = entry.getKey();
             SearchedClasses group = entry.getValue();
             Location labels = Location.of(selection.labels());
-            boolean annotated = !selection.listedClasses().isEmpty();
-            // Annotated datasets, such as one of cats and one of dogs, are often made to be joined.
-            gap(group, annotated ? ofOutputs : all, choice)
-                    .ifPresentOrElse(
-                            gap -> {
-                                if (!choice.isGiven()) {
-                                    throw SearchedClasses.refusal(
-                                            labels,
-                                            annotated ? gap + " (going by the dataset's list of classes)" : gap);
-                                }
-                                Set<String> ids = Set.copyOf(group.videos());
-                                videos(index, selection).removeIf(video -> ids.contains(video.videoId()));
-                                warnings.add(labels + ": " + Markdown.count(ids.size(), "video") + " left out, since "
-                                        + gap);
-                            },
-                            () -> gap(group, all, choice)
-                                    .ifPresent(gap -> warnings.add(labels + ": " + gap
-                                            + ", so any such objects there are learned as background")));
+            gap(group, all, choice).ifPresent(gap -> {
+                if (!choice.isGiven()) {
+                    throw SearchedClasses.refusal(
+                            labels,
+                            gap,
+                            selection.listedClasses().isEmpty() ? SearchedClasses.LABEL_AGAIN : LIST_CLASSES);
+                }
+                Set<String> ids = Set.copyOf(group.videos());
+                videos(index, selection).removeIf(video -> ids.contains(video.videoId()));
+                warnings.add(labels + ": " + Markdown.count(ids.size(), "video") + " left out, since " + gap);
+            });
         }
         if (choice.isGiven() && !warnings.isEmpty() && index.values().stream().allMatch(List::isEmpty)) {
             throw FlowCutException.config(

@@ -21,6 +21,9 @@ public record SearchedClasses(
         List<String> classes,
         List<String> videos,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean uncertain) {
+    /** The remedy for a gap in FlowCut's own labels. */
+    public static final String LABEL_AGAIN = "label these videos again with all classes";
+
     private static final int NAMED = 3;
 
     public SearchedClasses {
@@ -67,11 +70,11 @@ public record SearchedClasses(
     }
 
     /** The refusal to train on videos with a {@link #gap}. */
-    public static FlowCutException refusal(Object labels, String gap) {
+    public static FlowCutException refusal(Object labels, String gap, String remedy) {
         return FlowCutException.badInput(
                 labels,
                 gap
-                        + ", so a model would learn such objects as background; label these videos again with all classes, or"
+                        + ", so a model would learn such objects as background; " + remedy + ", or"
                         + " choose or join classes with flowcut dataset assemble --classes, which takes names or a YAML"
                         + " file with lines such as \"NAME: [CLASS, OTHER CLASS]\"");
     }

@@ -77,7 +77,7 @@ public record ExportSource(DatasetPart dataset, Optional<StoredSummary> run, Opt
                 .toList();
         groups.stream().flatMap(group -> group.gap(groups).stream()).findFirst().ifPresent(gap -> {
             if (format.isTrainingFolder(target) || format == ExportFormat.coco) {
-                throw SearchedClasses.refusal(source, gap);
+                throw SearchedClasses.refusal(source, gap, SearchedClasses.LABEL_AGAIN);
             }
             note.accept(gap + ", so such objects have no labels there");
         });

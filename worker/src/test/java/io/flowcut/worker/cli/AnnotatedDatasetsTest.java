@@ -44,7 +44,7 @@ class AnnotatedDatasetsTest extends CommandTest {
     }
 
     private void writeYolo() throws IOException {
-        text("yolo/data.yaml", "train: images/train\nval: images/val\nnames: [cat, dog]\n");
+        text("yolo/data.yaml", "train: images/train\nval: images/val\nnames: [cat, dog, horse]\n");
         for (String name : List.of("train/a", "train/b", "train/empty", "val/a")) {
             image("yolo/images/" + name + ".jpg");
         }
@@ -62,7 +62,7 @@ class AnnotatedDatasetsTest extends CommandTest {
                 {"images": [{"id": 1, "file_name": "c.png", "width": 128, "height": 96}], "annotations": [{"image_id": 1, "caption": "A dog."}]}""");
         text("coco/annotations/instances_train2017.json", """
                 {"images": [{"id": 1, "file_name": "c.png", "width": 128, "height": 96}],
-                 "categories": [{"id": 18, "name": "dog"}, {"id": 19, "name": "horse"}],
+                 "categories": [{"id": 18, "name": "dog"}, {"id": 19, "name": "horse"}, {"id": 20, "name": "cat"}],
                  "annotations": [{"image_id": 1, "category_id": 18, "segmentation": [[0, 0, 64, 0, 64, 24, 32, 48, 0, 48]]}]}""");
     }
 
@@ -73,7 +73,7 @@ class AnnotatedDatasetsTest extends CommandTest {
         }
         text("vis/train.json", """
                 {"videos": [{"id": 1, "width": 64, "height": 48, "file_names": ["v/00000.jpg", "v/00002.jpg", "v/00004.jpg"]}],
-                 "categories": [{"id": 1, "name": "horse"}, {"id": 2, "name": "cat"}],
+                 "categories": [{"id": 1, "name": "horse"}, {"id": 2, "name": "cat"}, {"id": 3, "name": "dog"}],
                  "annotations": [{"id": 1, "video_id": 1, "category_id": 1, "segmentations": [%s, %s, %<s]},
                                  {"id": 2, "video_id": 1, "category_id": 2, "segmentations": [null, null, %s]}]}""".formatted(square(0, 20), square(30, 20), square(55, 1)));
     }
@@ -98,6 +98,53 @@ class AnnotatedDatasetsTest extends CommandTest {
                     .startsWith("dog", "horse");
         }
         assertThat(json("dataset/dataset.json").get("classes")).hasToString("[\"dog\",\"horse\",\"cat\"]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cats", "labelme"})
+    void aDatasetThatDoesNotAnnotateAClassIsNeverTaughtAsItsBackground(String partial) throws IOException {
+        writeYolo();
+        image("cats/images/train/x.jpg");
+        text("cats/data.yaml", "train: images/train\nnames: [cat]\n");
+        text("cats/labels/train/x.txt", "0" + TRIANGLE);
+        image("labelme/x.png");
+        text("labelme/x.json", """
+                {"shapes": [{"label": "cat", "points": [[4, 4], [40, 4], [4, 40]]}], "imagePath": "x.png"}""");
+
+        assertThat(run("dataset", "assemble", path("yolo"), path(partial), "--out", path("refused")))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString()).contains(partial + ": x was searched for cat but not for dog, horse");
+
+        succeed("dataset", "assemble", path("yolo"), path(partial), "--classes=cat,dog", "--out", path("both"));
+        assertThat(objects("both/train.json")).containsExactly("a [0,0] dog 1.0", "b [0,0] cat 1.0");
+        assertThat(out.toString()).contains(partial + ": 1 video left out");
+
+        succeed(
+                "dataset",
+                "assemble",
+                path("yolo"),
+                path(partial),
+                "--classes=cat",
+                "--out",
+                path("one"),
+                "--set=assembly.valShare=0");
+        assertThat(objects("one/train.json")).containsExactly("b [0,0] cat 1.0", "x [0,0] cat 1.0");
+    }
+
+    @Test
+    void theAssemblyAndItsExportsNameAClassThatTheGivenSplitOnlyValidates() throws IOException {
+        writeYolo();
+        text("yolo/labels/val/a.txt", "2" + TRIANGLE);
+
+        succeed("dataset", "assemble", path("yolo"), "--out", path("dataset"));
+
+        assertThat(objects("dataset/val.json")).containsExactly("a [0,0] horse 1.0");
+        assertThat(out.toString()).contains("cannot learn them: horse");
+        for (String format : List.of("yolo", "coco")) {
+            err.getBuffer().setLength(0);
+            succeed("export", path("dataset"), "--format", format, "--out", path("as-" + format));
+            assertThat(err.toString()).as(format).contains("cannot learn them: horse");
+        }
     }
 
     private void assembleAll() throws IOException {
@@ -171,12 +218,14 @@ class AnnotatedDatasetsTest extends CommandTest {
         for (String name : List.of("labelme/a.png", "voc/JPEGImages/b.jpg", "cvat/images/default/c.png")) {
             image(name);
         }
+        text("labelme/labels.txt", "__ignore__\n_background_\ncat\ndog\nhorse\n");
+        text("voc/labels.txt", "cat\ndog\nhorse\n");
         text("labelme/a.json", """
                 {"shapes": [{"label": "cat", "points": [[4, 4], [40, 4], [4, 40]]}], "imagePath": "a.png"}""");
         text("voc/Annotations/b.xml", """
                 <annotation><object><name>dog</name><polygon><x1>4</x1><y1>4</y1><x2>40</x2><y2>4</y2><x3>4</x3><y3>40</y3></polygon></object></annotation>""");
         text("cvat/annotations/instances_default.json", """
-                {"images": [{"id": 1, "file_name": "c.png", "width": 64, "height": 48}], "categories": [{"id": 1, "name": "horse"}],
+                {"images": [{"id": 1, "file_name": "c.png", "width": 64, "height": 48}], "categories": [{"id": 1, "name": "horse"}, {"id": 2, "name": "cat"}, {"id": 3, "name": "dog"}],
                  "annotations": [{"image_id": 1, "category_id": 1, "iscrowd": 1, "attributes": {}, "segmentation": %s}]}""".formatted(square(0, 20)));
         List<String> command = List.of(
                 "dataset",
@@ -427,6 +476,7 @@ class AnnotatedDatasetsTest extends CommandTest {
     @Test
     void mmdetectionsConverterTakesAnExportWithAClassThatIsNotTrainedOn() throws Exception {
         writeYolo();
+        text("yolo/data.yaml", "train: images/train\nval: images/val\nnames: [cat, dog]\n");
         text("yolo/labels/train/b.txt", "1" + TRIANGLE);
         text("yolo/labels/val/a.txt", "0" + TRIANGLE);
         succeed("dataset", "assemble", path("yolo"), "--out", path("dataset"));

@@ -25,7 +25,7 @@ public interface AssemblyActivities {
      * @param warnings what the user should know, at most a few lines
      * @param classes those of the label output, in the order of their numbers
      * @param read what was read of an annotated dataset, on one line; empty for a label output
-     * @param listedClasses those that an annotated dataset lists, which all of its images were searched for; empty for a label output
+     * @param listedClasses those that all images of an annotated dataset were searched for; empty for a label output
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record SegmentSelection(

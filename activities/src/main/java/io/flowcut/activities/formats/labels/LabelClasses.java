@@ -39,7 +39,7 @@ record LabelClasses(LabelFile file, List<String> names, Map<Integer, String> num
                 .map(LabelClasses::read);
     }
 
-    private static LabelClasses read(LabelFile file) {
+    static LabelClasses read(LabelFile file) {
         SortedMap<Integer, String> numbered = ClassFile.byNumber(file.toString(), file.bytes());
         return new LabelClasses(file, List.copyOf(numbered.values()), numbered);
     }

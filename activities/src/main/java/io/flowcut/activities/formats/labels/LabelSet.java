@@ -71,6 +71,14 @@ public record LabelSet(
                 .toList();
     }
 
+    /** The classes in a labels.txt among the labels, without LabelMe's {@code __ignore__} and {@code _background_}. */
+    public List<String> classesBeside() {
+        return folder.matching("(.*/)?labels\\.txt").stream()
+                .flatMap(file -> LabelClasses.read(file).names().stream())
+                .filter(name -> !name.isBlank() && !name.startsWith("_"))
+                .toList();
+    }
+
     /** The number of a video's first frame, where the format or the labels define it. */
     public OptionalInt firstFrame() {
         return readers.get(0).firstFrame();
