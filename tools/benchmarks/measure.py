@@ -11,6 +11,7 @@ from typing import IO, Any, NamedTuple
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FLOWCUT = os.environ.get("FLOWCUT", str(ROOT / "flowcut"))
+MODEL_FAILED_CHECK = 5
 
 
 class Cost(NamedTuple):
@@ -25,11 +26,11 @@ def flowcut(*arguments: object, program: str = FLOWCUT, environment: dict[str, s
 
 
 def command(words: list[str], environment: dict[str, str] | None = None, log: IO[str] | None = None) -> Cost:
-    """Ends the benchmark when the command fails."""
+    """Ends the benchmark when the command fails. A model that fails its check is a result, and no failure."""
     start = time.monotonic()
     with subprocess.Popen(words, stdout=log or subprocess.DEVNULL, stderr=log, env=environment) as process:
         _, status, used = os.wait4(process.pid, 0)
-    if status != 0:
+    if os.waitstatus_to_exitcode(status) not in (0, MODEL_FAILED_CHECK):
         sys.exit(f"failed: {' '.join(words)}")
     return Cost(time.monotonic() - start, used.ru_utime + used.ru_stime, mebibytes(used))
 

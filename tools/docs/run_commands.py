@@ -48,7 +48,8 @@ BUILDS_ON = {"docs/models.md": "docs/detectors.md", "docs/prompts.md": "docs/det
 WITH_LARGE_MODELS = ("classes.md", "detectors.md", "models.md", "prompts.md")
 
 QUICK = {"FLOWCUT_FEATURES_SIZE": "160x160", "FLOWCUT_FLOW_MAX_SIDE": "160", "FLOWCUT_CRF_ITERATIONS": "2",
-         "FLOWCUT_TRAINING_STEPS": "2", "FLOWCUT_TRAINING_BATCH": "1", "MLFLOW_SERVER_ENABLE_JOB_EXECUTION": "false",
+         "FLOWCUT_TRAINING_STEPS": "2", "FLOWCUT_TRAINING_BATCH": "1", "FLOWCUT_ROUNDS_MIN_SCORE": "0",
+         "MLFLOW_SERVER_ENABLE_JOB_EXECUTION": "false",
          "FLOWCUT_JAVA_OPTS": "-XX:TieredStopAtLevel=1 -Xmx900m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote",
          "PIP_COMPILE": "0", "GOFLAGS": "'-gcflags=all=-N -l -dwarf=false'"}
 

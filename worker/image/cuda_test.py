@@ -37,7 +37,7 @@ class CudaImageTest(unittest.TestCase):
         self.shell("""
             flowcut demo --frames 6 --size 160x120 --quiet --out demo
             flowcut self-train "$(find demo -type d -name frames | head -n 1)" --quiet --out loop \
-                --set training.steps=2 --set training.batch=1
+                --set training.steps=2 --set training.batch=1 --set rounds.minScore=0
             grep -q segmentation loop/labels/annotations.json
             test -s loop/training/model/model.onnx
             """)

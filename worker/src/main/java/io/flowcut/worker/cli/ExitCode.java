@@ -10,6 +10,9 @@ public final class ExitCode {
     /** Of a worker alone. */
     public static final int DEVICE_FAILED = 4;
 
+    /** A job has finished, but its model has failed the check on held-back tracks. This takes precedence over skipped videos. */
+    public static final int MODEL_FAILED_CHECK = 5;
+
     private ExitCode() {}
 
     /** Of a job that has finished in the state {@code done} or {@code doneWithSkippedVideos}. */

@@ -26,7 +26,10 @@ import picocli.CommandLine.Parameters;
                     + " no MLflow server, this command uploads the run. For a training job, it also prints the registered model"
                     + " version if MLFLOW_TRACKING_URI is set."
         },
-        footer = {"", "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 130/143 stopped."})
+        footer = {
+            "",
+            "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 5 the model failed its check, 130/143 stopped."
+        })
 final class ResultCommand extends BaseCommand {
     @Parameters(paramLabel = "JOB", description = "The job id that flowcut submit or --detach printed.")
     private String job;
@@ -88,9 +91,8 @@ final class ResultCommand extends BaseCommand {
             }
             case TRAINING -> {
                 TrainingResult trained = result.trained();
-                new TrainingReporter(terminal(), output)
-                        .report(trained, tracking().registered(trained.modelUri(), storage));
-                yield ExitCode.DONE;
+                yield new TrainingReporter(terminal(), output)
+                        .report(trained, result.rounds(), tracking().registered(trained.modelUri(), storage));
             }
             case SELF_TRAINING -> {
                 SelfTrainResult made = result.selfTrained();

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
             "  flowcut self-train recordings/ --out out/cages --scene --sample 8 --rounds 3",
             "  flowcut self-train videos/ --out out/street --detector detr-resnet-50 --classes person ",
             "",
-            "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 130/143 stopped."
+            "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 5 the model failed its check, 130/143 stopped."
         })
 final class SelfTrainCommand extends BaseCommand {
 

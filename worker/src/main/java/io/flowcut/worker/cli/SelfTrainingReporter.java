@@ -8,6 +8,7 @@ import io.flowcut.workflows.api.LabelResult;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Says what came out of a self-training. */
@@ -21,7 +22,15 @@ record SelfTrainingReporter(Terminal terminal, OutputOptions output) {
      */
     int report(SelfTrainResult result, List<String> registered) {
         output.report(terminal, result, () -> print(result, registered));
-        return ExitCode.of(result.state());
+        return result.comparison()
+                .verdict()
+                .filter(verdict -> !verdict.passed())
+                .map(verdict -> terminal.failedCheck(String.format(
+                        Locale.ROOT,
+                        "%s: the model fails its check, with a score of %.3f on held-back tracks",
+                        Location.of(result.comparison().file()),
+                        verdict.score().orElseThrow())))
+                .orElseGet(() -> ExitCode.of(result.state()));
     }
 
     private void print(SelfTrainResult result, List<String> registered) {

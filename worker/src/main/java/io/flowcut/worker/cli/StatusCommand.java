@@ -22,7 +22,10 @@ import picocli.CommandLine.Parameters;
             "In a terminal, the status is refreshed until the job ends or you press Ctrl-C. Ctrl-C does not affect the"
                     + " job."
         },
-        footer = {"", "Exit codes: 0 done or running, 1 it failed or was cancelled, 3 done with skipped videos."})
+        footer = {
+            "",
+            "Exit codes: 0 done or running, 1 it failed or was cancelled, 3 done with skipped videos, 5 its model failed its check."
+        })
 final class StatusCommand extends BaseCommand {
     private static final long REFRESH_SECONDS = 2;
 
@@ -90,6 +93,9 @@ final class StatusCommand extends BaseCommand {
         JobStatus status = report.status();
         if (!status.open() && !status.state().equals("done")) {
             return ExitCode.FAILED;
+        }
+        if (status.training() != null && status.training().failedCheck()) {
+            return ExitCode.MODEL_FAILED_CHECK;
         }
         boolean skipped = status.videos() != null && status.videos().failed() > 0;
         return skipped && !status.open() ? ExitCode.DONE_WITH_SKIPPED_VIDEOS : ExitCode.DONE;

@@ -114,6 +114,9 @@ final class StatusTable {
                     "best     AP50 %.1f (in percent, of the model that this round has kept)",
                     100 * training.bestAp50());
         }
+        if (training.failedCheck()) {
+            row(text, "check    the model has failed its check on held-back tracks");
+        }
         if (!training.mlflow().isEmpty()) {
             row(text, "MLflow   %s", training.mlflow());
         }

@@ -68,6 +68,12 @@ public record Terminal(PrintWriter out, PrintWriter err, boolean interactive) {
         say("flowcut: " + line);
     }
 
+    /** Says that a model has failed its check, and returns the exit code for that. Quiet commands say this too. */
+    int failedCheck(String cause) {
+        note(cause + "; check its predictions before you use them");
+        return ExitCode.MODEL_FAILED_CHECK;
+    }
+
     /** The one line of JSON that ends the output of a command with {@code --json}. */
     void json(Object value) {
         out.println(Json.text(value));

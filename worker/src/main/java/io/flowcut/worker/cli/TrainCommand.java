@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
             "  flowcut train --data out/dataset --out out/model",
             "  flowcut train --data out/dataset --out out/longer --rounds 2 --set training.steps=1000",
             "",
-            "Exit codes: 0 done, 1 failed, 2 usage, 130/143 stopped."
+            "Exit codes: 0 done, 1 failed, 2 usage, 5 the model failed its check, 130/143 stopped."
         })
 final class TrainCommand extends BaseCommand {
     @Option(
@@ -95,7 +95,7 @@ final class TrainCommand extends BaseCommand {
     private TemporalOptions temporal;
 
     @Override
-    void execute() {
+    public Integer call() {
         ConfigLoader.Given ofUser =
                 config.read(environment(), rounds == null ? List.of() : List.of("rounds.count=" + rounds));
         FlowCutConfig given = config.load(ofUser, preset.settings());
@@ -119,11 +119,14 @@ final class TrainCommand extends BaseCommand {
         if (detach) {
             new Submitter(this, temporal, order.order(this), output.json)
                     .submit(job, settings, folder.toString(), Submission.Existing.RUN_AGAIN);
-            return;
+            return ExitCode.DONE;
         }
         TrainingResult result =
                 run(job, settings, folder.toString(), temporal.services(environment()), order.order(this), output);
-        new TrainingReporter(terminal(), output)
-                .report(result, tracking().registered(result.modelUri(), settings.storage()));
+        return new TrainingReporter(terminal(), output)
+                .report(
+                        result,
+                        settings.training().rounds(),
+                        tracking().registered(result.modelUri(), settings.storage()));
     }
 }

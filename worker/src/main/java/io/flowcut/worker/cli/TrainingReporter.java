@@ -1,6 +1,7 @@
 package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.workflows.config.RoundsConfig;
 import io.flowcut.workflows.training.ContestScores;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingResult;
@@ -11,8 +12,13 @@ import java.util.Map;
 
 /** Says what came out of a training. */
 record TrainingReporter(Terminal terminal, OutputOptions output) {
-    /** @param registered the model's versions in MLflow's registry */
-    void report(TrainingResult result, List<String> registered) {
+    /**
+     * Returns the exit code.
+     *
+     * @param rounds has the score that the model needs to pass its check
+     * @param registered the model's versions in MLflow's registry
+     */
+    int report(TrainingResult result, RoundsConfig rounds, List<String> registered) {
         output.report(terminal, json(result, registered), () -> {
             result.rounds().forEach(round -> terminal.out().println(line(round)));
             result.bestRound()
@@ -27,6 +33,11 @@ record TrainingReporter(Terminal terminal, OutputOptions output) {
             registered.forEach(version -> terminal.out().println("registered: " + version));
             terminal.out().println("model: " + Location.of(result.modelUri()));
         });
+        return result.bestRound()
+                .model()
+                .failure(rounds)
+                .map(cause -> terminal.failedCheck(Location.of(result.modelUri()) + ": " + cause))
+                .orElse(ExitCode.DONE);
     }
 
     private static Map<String, Object> json(TrainingResult result, List<String> registered) {

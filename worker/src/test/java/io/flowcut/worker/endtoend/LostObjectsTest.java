@@ -123,7 +123,14 @@ class LostObjectsTest {
 
     @Test
     void aSelfTrainingOutlivesACollectionBeforeEachStepAfterItsFirstLabels() throws Exception {
-        String[] command = {"self-train", mice(), "--scene", "--set=training.steps=5", "--set=training.batch=1"};
+        String[] command = {
+            "self-train",
+            mice(),
+            "--scene",
+            "--set=training.steps=5",
+            "--set=training.batch=1",
+            "--set=rounds.minScore=0"
+        };
         run(folder.resolve("plain"), step -> {}, command);
         Path out = folder.resolve("out");
         Set<String> seen = ConcurrentHashMap.newKeySet();

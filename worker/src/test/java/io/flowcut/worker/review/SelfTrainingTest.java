@@ -10,6 +10,7 @@ import io.flowcut.activities.testing.S3Server;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.worker.FlowCut;
+import io.flowcut.worker.cli.ExitCode;
 import io.flowcut.worker.cli.Terminal;
 import io.flowcut.worker.service.StandardPipeline;
 import io.flowcut.workflows.api.Comparison;
@@ -42,6 +43,10 @@ class SelfTrainingTest {
     private List<String> storage = List.of();
 
     private String succeed(Map<String, String> environment, String... arguments) {
+        return run(ExitCode.DONE, environment, arguments);
+    }
+
+    private String run(int expected, Map<String, String> environment, String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         storage.forEach(setting -> all.add("--set=" + setting));
         StringWriter out = new StringWriter();
@@ -51,7 +56,7 @@ class SelfTrainingTest {
                         environment,
                         new StandardPipeline(environment))
                 .run(all.toArray(String[]::new));
-        assertThat(exitCode).as(err.toString()).isZero();
+        assertThat(exitCode).as(err.toString()).isEqualTo(expected);
         return out.toString();
     }
 
@@ -80,7 +85,8 @@ class SelfTrainingTest {
                 labels.edit(new Edit.Name("box"), VIDEO, 1);
             }
 
-            String printed = succeed(
+            String printed = run(
+                    ExitCode.MODEL_FAILED_CHECK,
                     Map.of(),
                     "self-train",
                     clip,
@@ -150,7 +156,8 @@ class SelfTrainingTest {
         Path out = folder.resolve("sampled");
         storage = List.of("storage.scratch=" + folder.resolve("scratch"));
 
-        String printed = succeed(
+        String printed = run(
+                ExitCode.MODEL_FAILED_CHECK,
                 Map.of(),
                 "self-train",
                 folder.resolve(VIDEO).toString(),

@@ -70,7 +70,7 @@ class LastingWorkerTest {
     void afterACorrectionTheModelThatIsTrainedAgainPredictsAndDetects() throws Exception {
         Cluster.videos(folder, 1, 6);
         List<String> selfTrain = new ArrayList<>(List.of("self-train", path("videos"), "--out", path("loop")));
-        List.of("training.steps=60", "training.batch=1", "network.height=64", "network.width=160")
+        List.of("training.steps=60", "rounds.minScore=0", "training.batch=1", "network.height=64", "network.width=160")
                 .forEach(setting -> selfTrain.add("--set=" + setting));
         try (RealTemporal server = RealTemporal.start(folder);
                 Cluster cluster = new Cluster(server, folder)) {

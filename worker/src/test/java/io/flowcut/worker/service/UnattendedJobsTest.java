@@ -10,6 +10,7 @@ import io.flowcut.activities.testing.FaultyProxy;
 import io.flowcut.activities.testing.FileTree;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
+import io.flowcut.worker.cli.ExitCode;
 import io.flowcut.worker.endtoend.Outputs;
 import io.flowcut.worker.jobs.status.JobStatus;
 import io.flowcut.workflows.TaskQueues;
@@ -191,6 +192,43 @@ class UnattendedJobsTest {
     }
 
     @Test
+    void aModelThatFailsItsCheckGivesItsOwnExitCodeEvenToQuietCommands() throws Exception {
+        cluster.worker();
+        String job = succeed(
+                "self-train",
+                mice(1, 1).toString(),
+                "--out=" + cluster.out(),
+                "--scene",
+                "--detach",
+                "--register=",
+                "--set=training.steps=2",
+                "--set=training.batch=1");
+        assertFailsItsCheck(job);
+
+        assertFailsItsCheck(succeed(
+                "train",
+                "--data=" + cluster.out().resolve("dataset"),
+                "--out=" + folder.resolve("model"),
+                "--preset=scene",
+                "--detach",
+                "--register=",
+                "--set=training.steps=2",
+                "--set=training.batch=1",
+                "--set=rounds.minScore=0.99"));
+    }
+
+    private void assertFailsItsCheck(String job) {
+        Cluster.Run result = cluster.run("result", job, "--quiet");
+        assertThat(result.exitCode()).as(result.err()).isEqualTo(ExitCode.MODEL_FAILED_CHECK);
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains("the model fails its check");
+
+        Cluster.Run status = cluster.run("status", job);
+        assertThat(status.exitCode()).as(status.err()).isEqualTo(ExitCode.MODEL_FAILED_CHECK);
+        assertThat(status.out()).contains("state    done", "has failed its check");
+    }
+
+    @Test
     void selfTrainingsAreDeliveredAfterAnOutageAndOtherVideosMakeAnotherRun() throws Exception {
         try (FaultyProxy proxy = new FaultyProxy(URI.create(mlflow.uri()).getPort(), 0, 0)) {
             useMlflow(proxy.endpoint());
@@ -204,6 +242,7 @@ class UnattendedJobsTest {
                 "--detach",
                 "--priority=2",
                 "--register=" + experiment,
+                "--set=rounds.minScore=0",
                 "--set=training.steps=5",
                 "--set=training.batch=1"
             };

@@ -14,6 +14,7 @@ import io.flowcut.workflows.api.SelectResult;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.api.TrainResult;
 import io.flowcut.workflows.assembly.AssemblyResult;
+import io.flowcut.workflows.config.RoundsConfig;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingResult;
 import io.temporal.client.WorkflowExecutionDescription;
@@ -75,6 +76,11 @@ public record ResultReader(
                 result.runUrl(),
                 result.warnings(),
                 result.contest());
+    }
+
+    /** The settings by which a training job has checked its model. */
+    public RoundsConfig rounds() {
+        return history().model().config().rounds();
     }
 
     public SelfTrainResult selfTrained() {

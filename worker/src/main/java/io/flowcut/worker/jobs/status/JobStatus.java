@@ -90,8 +90,9 @@ public record JobStatus(
      * @param loss loss of the last step; negative while not known
      * @param bestAp50 AP50 of the best model of that round, in [0, 1]; negative while not known
      * @param mlflow page of the run on the tracking server; empty while there is none
+     * @param failedCheck whether the job is done, and its model has failed the check on held-back tracks
      */
-    public record Training(int round, int rounds, double loss, double bestAp50, String mlflow) {}
+    public record Training(int round, int rounds, double loss, double bestAp50, String mlflow, boolean failedCheck) {}
 
     /** Whether the job has not ended. */
     public boolean open() {

@@ -324,14 +324,26 @@ public final class StatusReader {
         Optional<LegHeartbeat> leg = pending(execution).heartbeat("TrainLeg", LegHeartbeat.class);
         Optional<StepReport> last = leg.flatMap(LegHeartbeat::report).or(progress::report);
         count("steps", last.map(StepReport::step).orElse(progress.step()), progress.steps(), perSecond(last));
-        training = training(progress.round(), progress.rounds(), last, progress.best(), progress.runUrl());
+        training = training(
+                progress.round(),
+                progress.rounds(),
+                last,
+                progress.best(),
+                progress.runUrl(),
+                /* failedCheck= */ false);
         return status(progress.progress().state(), progress.progress().stage(), "");
     }
 
     private static Training training(
-            int round, int rounds, Optional<StepReport> last, Optional<Validation> best, Optional<String> runUrl) {
+            int round,
+            int rounds,
+            Optional<StepReport> last,
+            Optional<Validation> best,
+            Optional<String> runUrl,
+            boolean failedCheck) {
         double loss = last.map(StepReport::loss).orElse(-1.0);
-        return new Training(round, rounds, loss, best.map(Validation::ap50).orElse(-1.0), runUrl.orElse(""));
+        return new Training(
+                round, rounds, loss, best.map(Validation::ap50).orElse(-1.0), runUrl.orElse(""), failedCheck);
     }
 
     private static double perSecond(Optional<StepReport> step) {
@@ -411,7 +423,11 @@ public final class StatusReader {
                         0,
                         -1,
                         stages.training().ap50().orElse(-1.0),
-                        stages.runUrl().orElse(""));
+                        stages.runUrl().orElse(""),
+                        stages.comparison()
+                                .verdict()
+                                .filter(verdict -> !verdict.passed())
+                                .isPresent());
                 int skipped = result.counts().skippedVideos();
                 labelled(result.counts().frames(), result.counts().videos() + skipped, skipped, result.failures());
             } else if (JobKind.of(type) == JobKind.TRAINING) {
@@ -424,7 +440,8 @@ public final class StatusReader {
                         result.rounds().size(),
                         best.report(),
                         metrics,
-                        result(TrainResult.class).runUrl());
+                        result(TrainResult.class).runUrl(),
+                        best.model().failure(result.config().rounds()).isPresent());
             }
             return "";
         } catch (WorkflowException | DataConverterException e) {
