@@ -3,7 +3,6 @@ package io.flowcut.activities.assembly;
 import io.flowcut.activities.base.step.ActivityBoundary;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.output.DatasetFolder;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.workflows.assembly.AssemblyActivities;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
@@ -29,8 +28,7 @@ public record AssemblyActivitiesImpl(Storage storage) implements AssemblyActivit
 
     @Override
     public AssemblyResult writeDataset(WriteRequest request) {
-        return ActivityBoundary.call(progress -> new DatasetFolder(storage.files(), Location.of(request.output()))
-                .publish(draft -> new TrainingDataset(storage)
-                        .write(DatasetClasses.numbered(storage.files(), request), draft, progress)));
+        return ActivityBoundary.call(progress ->
+                new TrainingDataset(storage).write(DatasetClasses.numbered(storage.files(), request), progress));
     }
 }

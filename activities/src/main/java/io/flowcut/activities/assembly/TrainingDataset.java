@@ -17,6 +17,7 @@ import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.output.DatasetFolder;
 import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.Split;
 import io.flowcut.activities.video.input.FolderListing;
@@ -55,9 +56,10 @@ record TrainingDataset(Storage storage) {
     private static final int NAMED = 3;
 
     /** @throws FlowCutException of type BadInput when no segment passed the filters */
-    AssemblyResult write(WriteRequest request, OutputFolder output, StepProgress progress) {
+    AssemblyResult write(WriteRequest request, StepProgress progress) {
         try (WorkFolder work = new WorkFolder()) {
-            return write(request, output, progress, work.path());
+            return new DatasetFolder(storage.files(), Location.of(request.output()))
+                    .publish(draft -> write(request, draft, progress, work.path()));
         }
     }
 

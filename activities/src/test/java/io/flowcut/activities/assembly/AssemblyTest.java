@@ -11,10 +11,10 @@ import io.flowcut.activities.base.step.FakeProgress;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyActivities.SelectRequest;
@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -67,7 +68,6 @@ class AssemblyTest {
                 .write(
                         new WriteRequest(
                                 "set", selections, config, target.toUri().toString()),
-                        OutputFolder.of(target),
                         PROGRESS);
     }
 
@@ -565,9 +565,13 @@ class AssemblyTest {
                 .video("v", digest(1))
                 .segment("v", 0, 1, 0.5, square(0), square(0))
                 .write();
-        Path unfinished = folder.resolve("out/.flowcut-1.tmp");
+        Path unfinished = folder.resolve("out/" + OutputNames.DRAFTS + "/of-another-machine/train.json");
         Files.createDirectories(unfinished.getParent());
         Files.writeString(unfinished, "half of train.json");
+        assemble("out", NO_VAL, labels);
+        assertThat(unfinished).as("while its writer may be alive").exists();
+
+        Files.setLastModifiedTime(unfinished, FileTime.fromMillis(0));
         assemble("out", NO_VAL, labels);
         assertThat(unfinished).doesNotExist();
     }

@@ -11,7 +11,6 @@ import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.LabelFiles;
-import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.training.input.AssembledDataset;
@@ -211,10 +210,7 @@ class ConfirmedLabelsTest {
                 .process(new SelectRequest(labels, config), done -> {});
         Path out = folder.resolve("out");
         return new TrainingDataset(storage)
-                .write(
-                        new WriteRequest("set", List.of(selection), config, out.toString()),
-                        OutputFolder.of(out),
-                        done -> {});
+                .write(new WriteRequest("set", List.of(selection), config, out.toString()), done -> {});
     }
 
     @Test

@@ -12,7 +12,8 @@ final class FootageOptions {
     @Option(
             names = "--start",
             paramLabel = "TIME",
-            description = "Start time, as seconds (90), a timestamp (1:30) or a frame number (2250f).")
+            description =
+                    "Start time, as seconds (90), a timestamp (1:30), a timecode (00:01:30:12) or a frame number (2250f).")
     private Optional<String> start = Optional.empty();
 
     @Option(names = "--end", paramLabel = "TIME", description = "End time, in the same format as --start.")

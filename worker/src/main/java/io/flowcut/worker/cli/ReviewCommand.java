@@ -116,7 +116,8 @@ final class ReviewCommand extends BaseCommand {
     @Option(
             names = "--start",
             paramLabel = "TIME",
-            description = "With videos: the start time, as seconds (90), a timestamp (1:30) or a frame number (2250f).")
+            description =
+                    "With videos: the start time, as seconds (90), a timestamp (1:30), a timecode (00:01:30:12) or a frame number (2250f).")
     private Optional<String> start = Optional.empty();
 
     @Option(names = "--end", paramLabel = "TIME", description = "With videos: the end time.")

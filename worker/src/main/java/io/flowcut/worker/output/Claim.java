@@ -129,7 +129,7 @@ public record Claim(Location folder, Location file, Instant renewed, Owner owner
         return held;
     }
 
-    public boolean isOlderThan(Duration age) {
-        return renewed.plus(age).isBefore(Instant.now());
+    public boolean isOlderThan(Duration age, Instant now) {
+        return renewed.plus(age).isBefore(now);
     }
 }

@@ -68,7 +68,6 @@ class LabelImagesTest {
         try (OutputStream out = Files.newOutputStream(folder.resolve("gap/man_track001.tif"))) {
             LabelTiff.write(List.of(LabelMap.deep(24, 20, i -> 0)), out);
         }
-        OutputFolder.of(folder).write("results/gap_RES/mask005.tif", new byte[1]);
 
         Exports.write(ExportFormat.ctc, DatasetFinder.open(folder.resolve("gap")), folder.resolve("results"));
 

@@ -156,7 +156,7 @@ public final class OutputOwnership implements AutoCloseable {
     /** Whether another job is sure to own the folder still. It writes nothing, so any number of jobs can wait by it. */
     public boolean isSurelyTaken() {
         return Claim.all(files, folder, file -> false).stream()
-                .map(claim -> claim.owner().firstRun().isEmpty() ? judgeProcess(claim) : judgeJob(claim))
+                .map(claim -> judgeAt(claim, Instant.now()))
                 .anyMatch(verdict -> verdict instanceof Taken taken && !taken.mayPass());
     }
 
@@ -200,7 +200,13 @@ public final class OutputOwnership implements AutoCloseable {
         if (isCopy(claim, own)) {
             return new Copied();
         }
-        return claim.owner().firstRun().isEmpty() ? judgeProcess(claim) : judgeJob(claim);
+        // The store has dated both claims, so a wrong clock on this machine cannot take a folder from its owner.
+        Instant now = files.statFile(own.file()).map(FileSystem.Entry::modified).orElse(claim.renewed());
+        return judgeAt(claim, now);
+    }
+
+    private Verdict judgeAt(Claim claim, Instant now) {
+        return claim.owner().firstRun().isEmpty() ? judgeProcess(claim, now) : judgeJob(claim, now);
     }
 
     /**
@@ -223,7 +229,7 @@ public final class OutputOwnership implements AutoCloseable {
         }
     }
 
-    private Verdict judgeJob(Claim claim) {
+    private Verdict judgeJob(Claim claim, Instant now) {
         Claim.Owner other = claim.owner();
         boolean durable = !owner.service().isEmpty();
         Optional<WorkflowExecutionDescription> run =
@@ -237,7 +243,7 @@ public final class OutputOwnership implements AutoCloseable {
         boolean sameJob = durable && other.job().equals(owner.job());
         // The service may have been started anew without its data. The workers of another one would renew the claim.
         Duration lease = sameJob ? Claim.PROCESS_LEASE : JOB_LEASE;
-        if (isOfThisService(other) || claim.isOlderThan(lease)) {
+        if (isOfThisService(other) || claim.isOlderThan(lease, now)) {
             return new Ended(JobEnd.stopped(claim.renewed(), "its Temporal service has lost the job"));
         }
         return new Taken(
@@ -282,14 +288,14 @@ public final class OutputOwnership implements AutoCloseable {
                         /* mayPass= */ false);
     }
 
-    private Verdict judgeProcess(Claim claim) {
+    private Verdict judgeProcess(Claim claim, Instant now) {
         Claim.Owner other = claim.owner();
         ProcessIdentity process = other.process();
         boolean here = process.isHere();
         Optional<Long> found =
                 ProcessHandle.of(process.pid()).filter(any -> here).map(ProcessIdentity::start);
         boolean alive = found.equals(Optional.of(process.startMillis())) || wasRenewed(claim);
-        if ((here && found.isEmpty()) || claim.isOlderThan(Claim.PROCESS_LEASE)) {
+        if ((here && found.isEmpty()) || claim.isOlderThan(Claim.PROCESS_LEASE, now)) {
             // It may have started its job just before it died.
             return running(other.job())
                     .map(this::judgeRun)

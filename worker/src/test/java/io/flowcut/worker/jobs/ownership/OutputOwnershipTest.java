@@ -19,6 +19,7 @@ import io.flowcut.worker.output.JobKind;
 import io.flowcut.worker.service.EmbeddedService;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -105,6 +106,24 @@ class OutputOwnershipTest {
         age(leave("", "", new ProcessIdentity("elsewhere", 1, 0, "")), Claim.PROCESS_LEASE);
         take("", "next", JobKind.LABELLING).close();
         assertThat(ended).hasSize(2).containsOnly("earlier: its process was killed");
+    }
+
+    @Test
+    void aClockThatIsAheadOfTheStoreTakesNoFolderFromItsOwner() throws IOException {
+        Duration ahead = OutputOwnership.JOB_LEASE.plusHours(1);
+        age(leave("another service", "run", ProcessIdentity.THIS), ahead);
+        // The store dates each new claim as it has dated the owner's.
+        FileSystem behind = (FileSystem) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {FileSystem.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(DiskFiles.FAST, arguments);
+                    if (method.getName().equals("write")) {
+                        age(((Location) arguments[0]).path().orElseThrow(), ahead);
+                    }
+                    return result;
+                });
+
+        assertThatThrownBy(() -> take(behind, Location.of(folder), "next", JobKind.LABELLING))
+                .hasMessageContaining("the job earlier");
     }
 
     @Test
