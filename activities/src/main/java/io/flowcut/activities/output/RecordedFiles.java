@@ -312,7 +312,7 @@ public final class RecordedFiles {
         save();
         if (!setAside.isEmpty()) {
             LOG.warn(
-                    "{} keeps {}, which FlowCut had to move and could not have written again",
+                    "{} now has {}, since replacing them could have lost an edit or the only copy",
                     folder.resolve(OutputNames.SET_ASIDE),
                     FolderListing.some(setAside.stream().sorted().toList(), 3));
         }

@@ -91,7 +91,7 @@ public final class LabelsAtRisk {
                 .requireKept(() -> removal(removed)
                         .or(() -> base.findSummary()
                                 .flatMap(summary ->
-                                        new Relabelling(base, summary).lossByResults(next, storage.artifacts()))));
+                                        new Relabelling(base, summary, storage.artifacts()).lossByResults(next))));
     }
 
     /** The paths of the PNGs of some videos. */
@@ -106,8 +106,8 @@ public final class LabelsAtRisk {
         published
                 .findSummary()
                 .ifPresent(summary -> guard.requireKept(() -> lossWithin(videos, summary)
-                        .or(() -> settings.flatMap(
-                                config -> new Relabelling(published, summary).lossBySettings(videos, config)))));
+                        .or(() -> settings.flatMap(config -> new Relabelling(published, summary, storage.artifacts())
+                                .lossBySettings(videos, config)))));
         Set<String> own = idsWithOwnMasks();
         List<String> paths = new ArrayList<>(published.isEmpty() ? FILES : List.of());
         if (hasChangedAnnotations()) {

@@ -23,6 +23,7 @@ import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.dataset.DatasetActivities.OutputRequest;
 import io.flowcut.workflows.dataset.DatasetRequest;
 import io.flowcut.workflows.dataset.DatasetResult;
+import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities.OpenedLabels;
 import io.flowcut.workflows.request.RequestActivities.StagedLabels;
@@ -82,6 +83,12 @@ public final class Publication {
         Output output = new Output(config, labels.opened().output(), storage);
         try (OutputWriter writer = output.writeAsOwner(progress)) {
             return new Publication(writer, labels).publishStaged();
+        } catch (FlowCutException e) {
+            if (e.type() == ErrorType.CONFIG) {
+                // It was refused before its commit, so what it has staged can go.
+                PUBLISHING.invalidate(labels.opened().request().output());
+            }
+            throw e;
         }
     }
 

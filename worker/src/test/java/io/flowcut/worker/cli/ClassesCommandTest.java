@@ -221,7 +221,7 @@ class ClassesCommandTest extends CommandTest {
                 .isEqualTo("{\"namedBy\":\"colours\",\"tracks\":{\"green\":0,\"blue\":1},\"leftOut\":1}");
 
         embedded.clear();
-        labelled("--classes", "red", "--set", "classes.keepUnnamed=true");
+        labelled("--replace", "--classes", "red", "--set", "classes.keepUnnamed=true");
 
         assertThat(names()).isEqualTo(Map.of("a disc", "red", "a square", "object"));
         assertThat(embedded).containsExactly("red");
@@ -273,7 +273,7 @@ class ClassesCommandTest extends CommandTest {
         // The model's name came back unchanged, so it is still the model's.
         assertThat(json("out/annotations.json").findValues("checked")).hasSize(1);
 
-        labelled("--classes", "red");
+        labelled("--replace", "--classes", "red");
         assertThat(names()).isEqualTo(Map.of("a disc", "red", "a square", "crate"));
     }
 
@@ -291,7 +291,7 @@ class ClassesCommandTest extends CommandTest {
                 .isEqualTo(Map.of("a disc", "ball", "b disc", "ball", "a square", "board", "b square", "board"));
         assertThat(json("out/run.json").at("/classes/namedBy").asText()).isEqualTo("flowcut-objectness");
 
-        labelled("--clusters", "2");
+        labelled("--replace", "--clusters", "2");
 
         Map<String, String> clusters = names();
         assertThat(clusters.get("a disc")).isEqualTo(clusters.get("b disc")).isNotEqualTo(clusters.get("a square"));
@@ -307,7 +307,7 @@ class ClassesCommandTest extends CommandTest {
 
         rename("a disc", "puck");
         succeed("import", path("a.xml"), "--into", path("out"));
-        labelled("--examples", path("out"), "--set", "classes.minSimilarity=0.8");
+        labelled("--replace", "--examples", path("out"), "--set", "classes.minSimilarity=0.8");
 
         assertThat(names()).isEqualTo(Map.of("a disc", "puck", "b disc", "puck"));
     }

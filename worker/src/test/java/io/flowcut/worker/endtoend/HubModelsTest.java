@@ -117,7 +117,7 @@ public class HubModelsTest {
             assertThat(track.get("bboxes").get(103).get(0).asInt()).isGreaterThanOrEqualTo(100);
         });
 
-        Outputs.Run again = detect(video, "--classes", "airplane", "--set", "detector.minScore=0.99");
+        Outputs.Run again = detect(video, "--replace", "--classes", "airplane", "--set", "detector.minScore=0.99");
 
         assertThat(again.json().get("tracks").asInt()).isZero();
         assertThat(output("run.json").get("steps"))

@@ -120,13 +120,13 @@ class PythonModelRunTest {
                 .isZero();
         succeed(run("models", "add", model, "--name", "cats"));
         assertThat(framesDetected("cats", "--classes=cat")).isZero();
-        assertThat(framesDetected("cats", "--classes=dog")).isEqualTo(FRAMES);
+        assertThat(framesDetected("cats", "--classes=dog", "--replace")).isEqualTo(FRAMES);
 
         Path own = Files.createDirectory(folder.resolve("own"));
         Files.writeString(own.resolve("model.py"), Files.readString(model) + "CLASSES = ['cat', 'dog']");
         Files.writeString(own.resolve("weights"), "1");
         assertThat(framesDetected(own)).isEqualTo(FRAMES);
-        assertThat(framesDetected(own, "--classes=cat")).isZero();
+        assertThat(framesDetected(own, "--classes=cat", "--replace")).isZero();
         Files.writeString(own.resolve("weights"), "2");
         assertThat(framesDetected(own, "--classes=cat")).isEqualTo(FRAMES);
         assertThat(label(own, "--classes=cow").err()).contains("does not know \"cow\"", "2 classes");

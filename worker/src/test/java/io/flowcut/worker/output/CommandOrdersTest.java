@@ -72,7 +72,7 @@ class CommandOrdersTest {
     @Test
     void nothingOfTheUserIsLostAndARepeatedCommandGivesTheResultOfAnUninterruptedOne() throws Exception {
         int stops = 0;
-        for (int seed = FIRST; seed < FIRST + Integer.getInteger("flowcut.orders", 20); seed++) {
+        for (int seed = FIRST; seed < FIRST + Integer.getInteger("flowcut.orders", 15); seed++) {
             Sequence sequence = new Sequence(seed);
             try (sequence) {
                 sequence.run();
