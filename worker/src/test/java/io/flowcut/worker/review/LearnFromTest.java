@@ -155,7 +155,7 @@ class LearnFromTest {
         assertThat(masks("out", "a", FRAMES - 1)).containsOnlyKeys(7, 8, 9);
         for (String option : List.of("--set=prediction.model=", "--detector=")) {
             String model = option + path("out/learned/training/model");
-            Reviewed.succeed("label", path("videos/b"), model, "--count=2", "--out", path("counted"));
+            Reviewed.succeed("label", path("videos/b"), model, "--count=2", "--replace", "--out", path("counted"));
             assertThat(json("counted/annotations.json").get("annotations")).hasSize(2);
         }
 
