@@ -10,6 +10,7 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.workflows.config.ClassNames;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ final class Tracklet {
     private static final double NEAREST = 0.5;
 
     private static final double FARTHEST = 1.5;
+
+    /** The distance that their centres never exceed, in the same unit. The ends of an object that is four times as long as wide stay within it. */
+    private static final double LONGEST = 2;
 
     private final NavigableMap<Integer, Sighting> sightings = new TreeMap<>();
 
@@ -112,7 +116,7 @@ final class Tracklet {
     /**
      * Whether both are parts of one object: beside each other, the one grows by what the other one loses. So do the ends of what
      * passes behind something, and parts that are found as one from some frame on. Of two objects that pass each other the centres
-     * meet; and what is found again had not become a part of the other one.
+     * meet; and what is found again had not become a part of the other one. An object that covers another one has come from farther away.
      */
     boolean isPartOfOneWith(Tracklet other) {
         int from = Math.max(first(), other.first());
@@ -121,7 +125,7 @@ final class Tracklet {
         List<Double> mine = new ArrayList<>();
         List<Double> others = new ArrayList<>();
         double both = 0;
-        double nearest = Double.POSITIVE_INFINITY;
+        DoubleSummaryStatistics distances = new DoubleSummaryStatistics();
         int end = Math.min(to + around, Math.max(last(), other.last()));
         for (int t = Math.max(from - around, Math.min(first(), other.first())); t <= end; t++) {
             Sighting here = sightings.get(t);
@@ -135,15 +139,16 @@ final class Tracklet {
             others.add(otherArea);
             both = Math.max(both, area + otherArea);
             if (here != null && there != null) {
-                nearest = Math.min(nearest, Math.hypot(here.x() - there.x(), here.y() - there.y()));
+                distances.accept(Math.hypot(here.x() - there.x(), here.y() - there.y()));
             }
         }
         double lost = Math.sqrt(covariance(mine, mine));
         double gained = Math.sqrt(covariance(others, others));
         return covariance(mine, others) < -LEAST_EXCHANGED * lost * gained
                 && Math.min(lost, gained) > Math.max(LEAST_CHANGE * both, Math.max(lost, gained) / 2)
-                && nearest > NEAREST * Math.sqrt(both)
-                && nearest < FARTHEST * Math.sqrt(both);
+                && distances.getMin() > NEAREST * Math.sqrt(both)
+                && distances.getMin() < FARTHEST * Math.sqrt(both)
+                && distances.getMax() < LONGEST * Math.sqrt(both);
     }
 
     /** Whether it was not found in a frame, but before and after it. */

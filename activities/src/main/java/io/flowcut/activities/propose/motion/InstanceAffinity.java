@@ -1,5 +1,6 @@
 package io.flowcut.activities.propose.motion;
 
+import io.flowcut.activities.flow.Ramp;
 import io.flowcut.activities.propose.motion.InstanceGraph.Cluster;
 import io.flowcut.activities.propose.motion.InstanceGraph.Edge;
 import io.flowcut.workflows.config.InstancesConfig;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the flow. The term of appearance separates two people who sit side by side, and that of speed a dancer from the spectators.
  */
 record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
-    /** Distances within which two points touch, are compared by their motion, and are compared by their instance embeddings. */
+    /** Distances within which two points touch, are compared by their rigidity, and are compared by their drift and their instance embeddings. */
     private static final double TOUCHING = 4;
 
     private static final double NEAR = 6;
@@ -36,6 +37,11 @@ record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
     private static final double FAST = 1;
 
     private static final double FAST_ERROR = 0.15;
+    /** The change of their distance from which two points begin to count as drifting apart, and count in full. Limbs seldom drift that far while they are followed. */
+    private static final double DRIFTING_FROM = 3;
+
+    private static final double DRIFTING_FULLY = 8;
+
     /** Speed below which all clusters stand still alike. */
     private static final double STILL = 0.1;
 
@@ -44,16 +50,17 @@ record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
 
     private static final double UNLIKE = 10;
 
-    /** Means over few edges are pulled towards 0, as if edges of this weight, and so many pairs of embeddings, said nothing. */
+    /** Means over few edges are pulled towards 0, as if edges of this weight, and so many pairs of points, said nothing. */
     private static final double PRIOR_WEIGHT = 1;
 
-    private static final double PRIOR_EMBEDDINGS = 20;
+    private static final double PRIOR_PAIRS = 20;
 
     /** The weights of the terms, rigidity having 1. */
     private static final double APPEARANCE = 1.9;
 
     private static final double SEPARATION = 4.7;
     private static final double BREVITY = 2.7;
+    private static final double DRIFT = 10;
 
     /**
      * The weights that depend on how large the clusters are.
@@ -91,10 +98,15 @@ record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
         double distance = sum / Math.max(1, frames) + NOISE;
         if (frames < FEWEST_FRAMES) {
             edge.weigh((frames == 0 ? SUCCESSOR_WEIGHT : ADJACENT_WEIGHT) / distance, ADJACENT_RIGIDITY);
-        } else if (nearest < NEAR) {
+        } else {
             double changed = Math.max(0, farthest - nearest - FAST_ERROR * one.fastWay(from, end, FAST));
-            double rigidity = terms.contains(Part.RIGIDITY) ? rigidity(frames, changed, distance) : ADJACENT_RIGIDITY;
-            edge.weigh(1 / distance, rigidity);
+            edge.pairs = 1;
+            edge.drifting = (float) Ramp.of(changed, DRIFTING_FROM, DRIFTING_FULLY);
+            if (nearest < NEAR) {
+                double rigidity =
+                        terms.contains(Part.RIGIDITY) ? rigidity(frames, changed, distance) : ADJACENT_RIGIDITY;
+                edge.weigh(1 / distance, rigidity);
+            }
         }
         if (nearest < TOUCHING) {
             edge.touching = new BitSet();
@@ -106,7 +118,7 @@ record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
             edge.embeddings = 1;
             edge.embeddingDistance = (float) Math.min(apart, UNLIKE);
         });
-        return edge.weight > 0 || edge.embeddings > 0 ? edge : null;
+        return edge;
     }
 
     /** The log-odds that two points are one object, which keeps their distance, by a logistic regression on points of annotated objects. */
@@ -121,7 +133,7 @@ record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
             return -1;
         }
         double rigidity = edge.rigidity / (edge.weight + PRIOR_WEIGHT);
-        double appearance = (ALIKE * edge.embeddings - edge.embeddingDistance) / (edge.embeddings + PRIOR_EMBEDDINGS);
+        double appearance = (ALIKE * edge.embeddings - edge.embeddingDistance) / (edge.embeddings + PRIOR_PAIRS);
         BitSet both = (BitSet) one.frames.clone();
         both.and(other.frames);
         double together = both.cardinality();
@@ -136,9 +148,19 @@ record InstanceAffinity(InstanceEmbeddings embeddings, Set<Part> terms) {
         double confidence = edge.weight / (edge.weight + PRIOR_WEIGHT);
         double bias = weights.bias() + term(Part.BREVITY, BREVITY * brevity + weights.unfollowed() * unfollowed);
         double measured = rigidity
+                - term(Part.RIGIDITY, DRIFT * drift(one, other, edge))
                 + term(Part.APPEARANCE, APPEARANCE * appearance)
                 - term(Part.SEPARATION, SEPARATION * separation);
         return measured + confidence * (bias - term(Part.SPEED, weights.speed() * speed));
+    }
+
+    /**
+     * The share of the pairs between two clusters that drift apart, beyond that share within them, as in a vehicle that comes closer. The mean rigidity hardly
+     * shows such pairs, since it favours points that stay close. Without this term, embeddings that call everything alike join objects that only pass each other.
+     */
+    private static double drift(Cluster one, Cluster other, Edge edge) {
+        double within = (one.drifting + other.drifting) / (one.pairs + other.pairs + 1);
+        return Math.max(0, edge.drifting - within * edge.pairs) / (edge.pairs + PRIOR_PAIRS);
     }
 
     private double term(Part part, double value) {

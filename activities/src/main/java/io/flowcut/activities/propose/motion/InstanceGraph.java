@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,11 @@ final class InstanceGraph {
         /** The sum of how far they moved against the camera. */
         double way;
 
+        /** The sums of {@link Edge#pairs} and {@link Edge#drifting} over the edges between its own points. */
+        double pairs;
+
+        double drifting;
+
         private Cluster(int id) {
             this.id = id;
         }
@@ -54,6 +60,8 @@ final class InstanceGraph {
             frames.or(other.frames);
             other.votes.forEach((cluster, share) -> votes.merge(cluster, share, Double::sum));
             way += other.way;
+            pairs += other.pairs;
+            drifting += other.drifting;
             size += other.size;
         }
     }
@@ -64,6 +72,11 @@ final class InstanceGraph {
         float rigidity;
         float embeddings;
         float embeddingDistance;
+
+        /** The pairs of points that are followed together for long enough, and those of them that drift far apart. */
+        float pairs;
+
+        float drifting;
 
         /** The frames in which the two touch. Null while there is none: most edges are between points that are far apart. */
         @Nullable
@@ -82,6 +95,8 @@ final class InstanceGraph {
             rigidity += times * other.rigidity;
             embeddings += times * other.embeddings;
             embeddingDistance += times * other.embeddingDistance;
+            pairs += times * other.pairs;
+            drifting += times * other.drifting;
             if (other.touching != null) {
                 touching = touching == null ? new BitSet() : touching;
                 touching.or(other.touching);
@@ -185,7 +200,9 @@ final class InstanceGraph {
 
     private void merge(Cluster into, Cluster gone, PriorityQueue<Candidate> queue, Linkage linkage) {
         into.add(gone);
-        into.edges.remove(gone.id);
+        Edge between = Objects.requireNonNull(into.edges.remove(gone.id));
+        into.pairs += between.pairs;
+        into.drifting += between.drifting;
         gone.edges.remove(into.id);
         gone.edges.forEach((id, moved) -> {
             Cluster third = clusters.get(id);

@@ -33,7 +33,7 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     public static final TrackingRules TRACKING =
             TrackingRules.EVERY_FRAME.joiningParts().withScorePower(2);
 
-    private static final int VERSION = 31;
+    private static final int VERSION = 32;
     private static final int STILL_TRACKS_VERSION = 6;
 
     @Override
