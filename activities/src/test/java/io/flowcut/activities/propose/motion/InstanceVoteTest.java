@@ -140,12 +140,26 @@ class InstanceVoteTest {
     }
 
     @Test
-    void partsThatMoveEachByItselfAndNeverPartAreOneWhereTheyLookLikeOne() {
-        add(10, 9, 30, 10, (x, y, t) -> new double[] {x + t, y});
-        add(20, 20, 30, 10, (x, y, t) -> new double[] {x - t, y});
+    void partsThatSwingAgainstEachOtherAreOneWhereTheyLookLikeOne() {
+        add(10, 9, 30, 10, (x, y, t) -> new double[] {x + swing(t), y});
+        add(10, 20, 30, 10, (x, y, t) -> new double[] {x - swing(t), y});
+
         assertThat(found()).hasSize(2);
         assertThat(found(new float[ObjectnessNetwork.EMBEDDING * WIDTH * HEIGHT]))
                 .hasSize(1);
+    }
+
+    private static double swing(int frame) {
+        return 2 * Math.sin(0.8 * frame);
+    }
+
+    @Test
+    void objectsThatSlidePastEachOtherAreTwoAlsoWhereTheyLookLikeOne() {
+        add(10, 9, 30, 10, (x, y, t) -> new double[] {x + t, y});
+        add(20, 20, 30, 10, (x, y, t) -> new double[] {x - t, y});
+
+        assertThat(found(new float[ObjectnessNetwork.EMBEDDING * WIDTH * HEIGHT]))
+                .hasSize(2);
     }
 
     @Test
