@@ -64,18 +64,34 @@ class OutputSequencesTest {
 
     @Test
     void onADiskTheOutputHoldsWhatTheModelSays() throws Exception {
-        run(Integer.getInteger("flowcut.sequences", 200), Optional.empty());
+        run(0, 40, Optional.empty());
     }
 
     @Test
     void inS3TheOutputHoldsWhatTheModelSays() throws Exception {
+        runInS3(0, 8);
+    }
+
+    @Test
+    @Tag("extended")
+    void furtherSequencesOnADiskHoldToo() throws Exception {
+        run(40, Integer.getInteger("flowcut.sequences", 200), Optional.empty());
+    }
+
+    @Test
+    @Tag("extended")
+    void furtherSequencesInS3HoldToo() throws Exception {
+        runInS3(8, Integer.getInteger("flowcut.sequences", 40));
+    }
+
+    private void runInS3(int from, int end) throws Exception {
         try (S3Server server = new S3Server(folder.resolve("s3"))) {
-            run(Integer.getInteger("flowcut.sequences", 40), Optional.of(server));
+            run(from, end, Optional.of(server));
         }
     }
 
-    private void run(int sequences, Optional<S3Server> server) throws Exception {
-        for (int seed = FIRST; seed < FIRST + sequences; seed++) {
+    private void run(int from, int end, Optional<S3Server> server) throws Exception {
+        for (int seed = FIRST + from; seed < FIRST + end; seed++) {
             Sequence sequence = new Sequence(seed, server);
             try (sequence) {
                 sequence.run();
