@@ -188,7 +188,7 @@ def prepare(folder):
             del environment[name]
     make_demo(folder, environment)
     made = folder / "made"
-    frames, masks = (next(path for path in sorted(made.rglob("*")) if path.is_dir() and path.name == name) for name in ("frames", "masks"))
+    frames, masks = made / "demo-clip/frames", made / "demo-clip/masks"
     clip = folder / "clip"
     shutil.copytree(frames, clip / "frames")
     shutil.copytree(masks, clip / "masks")
