@@ -158,6 +158,7 @@ class InstanceVoteTest {
         add(10, 9, 30, 10, (x, y, t) -> new double[] {x + t, y});
         add(20, 20, 30, 10, (x, y, t) -> new double[] {x - t, y});
 
+        assertThat(found()).hasSize(2);
         assertThat(found(new float[ObjectnessNetwork.EMBEDDING * WIDTH * HEIGHT]))
                 .hasSize(2);
     }
