@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  */
 public record SamRefiner(OutlineConfig outline, Supplier<ModelFolder> found, ModelRuntime runtime) {
     /** To be raised whenever the same tracks and frames give another result. */
-    private static final int VERSION = 12;
+    private static final int VERSION = 13;
 
     /** Pixels that images are reduced to. */
     private static final double MOST_PIXELS = 1920 * 1080;

@@ -12,6 +12,7 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.objects.TrackSheet;
 import io.flowcut.workflows.video.Box;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +36,13 @@ import java.util.stream.Stream;
  */
 public final class TrackCombination {
     /** To be raised whenever the same tracks give others, here or in {@link TrackSelection}. */
-    public static final int VERSION = 5;
+    public static final int VERSION = 6;
 
     /** Score from which most tracks are right; see the benchmarks. */
     private static final double SURE = 0.5;
+
+    /** The share that a weak track and its strong ones have of each other where both show the same. With less, one has missed a part or taken a neighbour's. */
+    private static final double SAME_OUTLINE = 0.8;
 
     /** How far a pixel may be from the strong mask that gets it, in units of the root of the area that is divided. */
     private static final double REACH = 0.25;
@@ -48,7 +52,7 @@ public final class TrackCombination {
         /** The strong tracks stay as they are, under their ids. */
         FIXED,
         STRONG,
-        /** Those of weak tracks that are sure, since SAM followed them, where a detector saw only key frames. */
+        /** Those of weak tracks that are sure, since SAM followed them, where a detector saw only key frames. Where the outlines differ much, the strong masks stay. */
         WEAK
     }
 
@@ -90,8 +94,11 @@ public final class TrackCombination {
         Map<Integer, Use> uses = new HashMap<>();
         for (int i = 0; i < weak.size(); i++) {
             Track track = weak.get(i);
-            boolean inFront = preferred == Masks.WEAK && track.score() >= SURE;
-            List<Integer> members = members(overlaps.get(i));
+            Map<Integer, Overlap> filling = members(overlaps.get(i));
+            List<Integer> members = List.copyOf(filling.keySet());
+            boolean inFront = preferred == Masks.WEAK
+                    && track.score() >= SURE
+                    && (members.isEmpty() || hasSameOutline(filling.values()));
             if (members.isEmpty() && isUncovered(track, overlaps.get(i))) {
                 origins.put(++last, track);
                 uses.put(track.id(), new Use(List.of(last), inFront));
@@ -141,13 +148,23 @@ public final class TrackCombination {
     }
 
     /** The strong tracks that lie mostly in a weak one, if they fill it; otherwise none. */
-    private static List<Integer> members(Map<Integer, Overlap> overlaps) {
+    private static Map<Integer, Overlap> members(Map<Integer, Overlap> overlaps) {
         Map<Integer, Overlap> inside = new TreeMap<>(overlaps);
         inside.values().removeIf(overlap -> 2 * overlap.both <= overlap.strong);
-        double filled = inside.values().stream()
+        return filled(inside.values()) > 0.5 ? inside : Map.of();
+    }
+
+    /** The share of a weak track that strong ones have. */
+    private static double filled(Collection<Overlap> members) {
+        return members.stream()
                 .mapToDouble(overlap -> (double) overlap.both / overlap.weak)
                 .sum();
-        return filled > 0.5 ? List.copyOf(inside.keySet()) : List.of();
+    }
+
+    private static boolean hasSameOutline(Collection<Overlap> members) {
+        long both = members.stream().mapToLong(overlap -> overlap.both).sum();
+        long all = members.stream().mapToLong(overlap -> overlap.strong).sum();
+        return filled(members) >= SAME_OUTLINE && both >= SAME_OUTLINE * all;
     }
 
     private static boolean isUncovered(Track track, Map<Integer, Overlap> overlaps) {

@@ -19,11 +19,15 @@ import java.util.function.Function;
  * <pre>score^2 * share^(1/3)</pre>
  *
  * and the track, whose share is 1, stays unless the instances are worth more together. The root favours several objects over one that has merged them, and
- * the square keeps weak instances from dividing a good track. Both powers were fitted on annotated clips (docs/benchmarks.md).
+ * the square keeps weak instances from dividing a good track. Both powers were fitted on annotated clips (docs/benchmarks.md). A track
+ * without objectness is worth half as much, since it often holds a shadow or a wake.
  */
 public final class TrackSelection {
     /** A large instance with a lower score is a piece of a group. Small objects score low even where they are right. */
     private static final double WEAKEST = 0.35;
+
+    /** Below this share, an instance's worth fades. The root would otherwise let the spectators that a dancer brushes against outweigh him. */
+    private static final double BRUSHED = 0.05;
 
     /** The objectness from which a track that has lost holds further objects, and not a wake or a shadow. */
     private static final double OBJECTS = 0.5;
@@ -62,20 +66,21 @@ public final class TrackSelection {
     /** @param objectness gives the mean objectness under each of some tracks */
     public List<Track> process(List<Track> tracks, Function<List<Track>, double[]> objectness) {
         List<Track> winners = new ArrayList<>();
-        List<Track> losers = new ArrayList<>();
-        for (Track track : tracks) {
-            (worth(track, 1) >= worthOfInstances(track) ? winners : losers).add(track);
-        }
-        double[] objects = objectness.apply(losers);
         List<Track> rests = new ArrayList<>();
-        for (int i = 0; i < losers.size(); i++) {
-            unexplained(losers.get(i), objects[i] >= OBJECTS ? 0.5 : 0).ifPresent(rests::add);
+        double[] objects = objectness.apply(tracks);
+        for (int i = 0; i < tracks.size(); i++) {
+            Track track = tracks.get(i);
+            if (worth(track, 1) * (1 + objects[i]) / 2 >= worthOfInstances(track)) {
+                winners.add(track);
+            } else {
+                unexplained(track, objects[i] >= OBJECTS ? 0.5 : 0).ifPresent(rests::add);
+            }
         }
         return combine(winners, combine(instances, rests));
     }
 
     private static double worth(Track hypothesis, double share) {
-        return hypothesis.score() * hypothesis.score() * Math.cbrt(share);
+        return hypothesis.score() * hypothesis.score() * Math.cbrt(share) * Math.min(1, share / BRUSHED);
     }
 
     /** An instance explains a pixel of a track as far as it lies in that track itself. */

@@ -48,6 +48,20 @@ class TrackCombinationTest {
     }
 
     @Test
+    void detectionsKeepTheirMasksWhereSamHasDividedTheirObjectsDifferently() {
+        Track rider = track(1, 0.9, "person", 4, RIDER);
+        Track bike = track(2, 0.8, "bicycle", 4, BIKE);
+        Rle front = Scene.box(28, 26, 8, 10);
+
+        assertThat(combine(
+                        TrackCombination.Masks.WEAK,
+                        List.of(rider, bike),
+                        track(1, 0.7, null, 4, RIDER.or(front)),
+                        track(2, 0.7, null, 4, BIKE.without(front))))
+                .containsExactly(rider, bike);
+    }
+
+    @Test
     void anObjectGoesOnWhereOnlyMotionFindsItAndItsPartsAreNoObjects() {
         Rle rough = Scene.box(14, 26, 22, 12);
 

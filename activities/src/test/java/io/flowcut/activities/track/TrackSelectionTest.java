@@ -27,7 +27,7 @@ class TrackSelectionTest {
     }
 
     private static List<Track> check(Track moving, Track... instances) {
-        return select(moving, 0, instances);
+        return select(moving, 0.8, instances);
     }
 
     private static List<Track> select(Track moving, double objectness, Track... instances) {
@@ -106,6 +106,27 @@ class TrackSelectionTest {
 
         assertThat(select(group, 0.7, found)).containsExactly(found, track(2, 0.4, 0, 16, CAR.without(one)));
         assertThat(select(group, 0.3, found)).containsExactly(found);
+    }
+
+    @Test
+    void spectatorsThatADancerBrushesAgainstDoNotOutweighHim() {
+        Track dancer = track(1, 0.6, 0, 8, CAR);
+        Track[] spectators = IntStream.range(0, 6)
+                .mapToObj(i -> track(i + 1, 0.6, 0, 8, Scene.box(10 + 10 * i, 38, 10, 30)))
+                .toArray(Track[]::new);
+
+        assertThat(select(dancer, 0.9, spectators))
+                .hasSize(7)
+                .anyMatch(track -> track.masks().equals(dancer.masks()));
+    }
+
+    @Test
+    void aTrackWithLittleObjectnessLosesItsShadow() {
+        Track withShadow = track(1, 0.7, 0, 8, CAR);
+        Track walker = track(1, 0.65, 0, 8, FRONT);
+
+        assertThat(select(withShadow, 0.2, walker)).containsExactly(walker);
+        assertThat(select(withShadow, 0.9, walker)).containsExactly(withShadow);
     }
 
     @Test

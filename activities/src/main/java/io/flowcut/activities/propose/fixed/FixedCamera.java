@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  */
 record FixedCamera(VideoKeys keys, Host host, InstanceNetwork network, StepProgress progress) {
     /** Part of the keys of stored verdicts and scenes. */
-    static final int VERSION = 8;
+    static final int VERSION = 9;
 
     /** A shot with less of both is over before its objects have left their places, so its background is never seen. */
     private static final double BRIEF_SECONDS = 0.5;

@@ -40,6 +40,9 @@ record SecondOpinion(InstanceNetwork network) {
 
     private static final double AGREEMENT = 0.55;
 
+    /** The share of plain objects that may be pieces. It is high, since the network adds the wings of a fly, which subtraction need not find. */
+    private static final double MOST_PLAIN_PIECES = 0.85;
+
     /** What the network says of a blob. */
     private record Opinion(boolean isInstance, boolean isPiece) {}
 
@@ -69,7 +72,7 @@ record SecondOpinion(InstanceNetwork network) {
         // The network does not know many things that a laboratory films, so its silence does not count against a good
         // verdict.
         boolean supported = scene.verdict().suitsByItself() || agreed > AGREEMENT * all;
-        return supported && pieces <= MOST_PIECES * all;
+        return supported && pieces <= (scene.verdict().hasPlainObjects() ? MOST_PLAIN_PIECES : MOST_PIECES) * all;
     }
 
     private Opinion of(Rle blob, RgbImage image) {

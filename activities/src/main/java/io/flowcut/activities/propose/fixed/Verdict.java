@@ -111,9 +111,14 @@ record Verdict(double objects, double explained, double clutter, double mixture,
     }
 
     /** Whether each object differs from a quiet background in one direction of colour. */
+    boolean hasPlainObjects() {
+        return isSteady() && mixture < MOST_MIXTURE;
+    }
+
+    /** Whether plain objects also keep their areas. Those of a thermal camera do not, where clothes are as cold as the ground. */
     @JsonIgnore
     boolean isBeyondDoubt() {
-        return isSteady() && mixture < MOST_MIXTURE;
+        return hasPlainObjects() && unsteadiness < MOST_UNSTEADINESS;
     }
 
     /** Whether it suits, or would with wider limits. */

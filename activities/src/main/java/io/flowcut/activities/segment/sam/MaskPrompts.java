@@ -16,13 +16,8 @@ final class MaskPrompts {
     private static final int POINTS = 9;
 
     private static final int WITH_BOX = 3;
-    /** The votes of a box, in units of the votes of all single points together. */
-    private static final double BOX_VOTES = 0.15;
 
     private MaskPrompts() {}
-
-    /** @param votes what its answers count in a {@link ProposalVote} */
-    record Weighted(Prompt prompt, double votes) {}
 
     /**
      * Single points let SAM say where the object ends, and leave out what the mask has too much. The box keeps an object whole that SAM would
@@ -30,18 +25,17 @@ final class MaskPrompts {
      *
      * @param mask at the size of SAM's logits
      */
-    static List<Weighted> of(BinaryMask mask) {
+    static List<Prompt> of(BinaryMask mask) {
         Box box = mask.box().orElse(null);
         if (box == null) {
             return List.of();
         }
         List<Point> points = points(mask);
-        List<Weighted> prompts = new ArrayList<>();
-        points.forEach(point -> prompts.add(new Weighted(Prompt.of(List.of(point)), 1.0 / points.size())));
+        List<Prompt> prompts = new ArrayList<>();
+        points.forEach(point -> prompts.add(Prompt.of(List.of(point))));
         for (int count : new int[] {0, Math.min(WITH_BOX, points.size())}) {
             Prompt inside = Prompt.of(points.subList(0, count));
-            prompts.add(new Weighted(
-                    inside.within(4 * box.left(), 4 * box.top(), 4 * box.right(), 4 * box.bottom()), BOX_VOTES));
+            prompts.add(inside.within(4 * box.left(), 4 * box.top(), 4 * box.right(), 4 * box.bottom()));
         }
         return prompts;
     }

@@ -1,6 +1,5 @@
 package io.flowcut.activities.segment.sam;
 
-import com.google.common.collect.Streams;
 import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.objects.Rle;
@@ -106,11 +105,8 @@ record SeedChoice(Segmenter segmenter, Crops crops) {
     private Probe probe(TrackMask prompt, Rle foreground) {
         Crop crop = crop(prompt);
         Rle mask = crop.cut(prompt.mask(), segmenter.logits());
-        ProposalVote vote = new ProposalVote(mask, crop.cut(foreground, segmenter.logits()));
-        List<MaskPrompts.Weighted> prompts = MaskPrompts.of(mask.decode());
-        List<List<Proposal>> answers = segmenter.proposeAll(
-                crop, prompts.stream().map(MaskPrompts.Weighted::prompt).toList());
-        Streams.forEachPair(answers.stream(), prompts.stream().map(MaskPrompts.Weighted::votes), vote::add);
+        ProposalVote vote = ProposalVote.of(
+                mask, crop.cut(foreground, segmenter.logits()), prompts -> segmenter.proposeAll(crop, prompts));
         return new Probe(crop, vote);
     }
 

@@ -14,9 +14,11 @@ import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +34,32 @@ class SecondOpinionTest {
         "third/Videos/marple2.mp4,false"
     })
     void aCloseVerdictGoesToSubtractionOnlyWhereItsBlobsAreWholeObjects(String clip, boolean suits) {
+        withCamera(clip, (camera, proposer) -> {
+            FrameRange video = camera.keys().wholeVideo();
+            assertThat(camera.verdict(video)).matches(verdict -> verdict.isClose() && !verdict.suits());
+            assertThat(camera.suits(video)).isEqualTo(suits);
+            assertThat(proposer.advice(camera.keys(), camera.host(), StepProgress.UNSHOWN)
+                            .orElseThrow())
+                    .contains("fixed.camera=always");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "subjects/Videos/thermal-person.mp4,false",
+        "animals/Videos/flies-close.mp4,true",
+        "counted/Videos/mouse-field.mp4,true",
+        "footage/spiders.mp4,true"
+    })
+    void plainObjectsOfUnsteadyAreaGoToSubtractionUnlessNearlyAllBlobsArePieces(String clip, boolean suits) {
+        withCamera(clip, (camera, _) -> {
+            FrameRange video = camera.keys().wholeVideo();
+            assertThat(camera.verdict(video)).matches(verdict -> verdict.hasPlainObjects() && !verdict.isBeyondDoubt());
+            assertThat(camera.suits(video)).isEqualTo(suits);
+        });
+    }
+
+    private static void withCamera(String clip, BiConsumer<FixedCamera, FixedProposer> check) {
         String uri = Golden.shared().resolve("data").resolve(clip).toUri().toString();
         try (Storage storage = new LocalStorage(new MemoryStore())) {
             VideoInfo video = new VideoProber(storage)
@@ -40,14 +68,9 @@ class SecondOpinionTest {
             VideoKeys keys = new VideoKeys(video, PipelineConfig.DEFAULT, "", "", false, /* forwardOnly= */ false);
             Host host = new Host(storage.artifacts(), null, null, view -> VideoIndex.open(view, storage));
             InstanceNetwork network = new InstanceNetwork(Runtimes.CPU, Runtimes.OBJECTNESS);
-            FixedCamera camera = new FixedCamera(keys, host, network, StepProgress.UNSHOWN);
-
-            assertThat(camera.verdict(keys.wholeVideo())).matches(verdict -> verdict.isClose() && !verdict.suits());
-            assertThat(camera.suits(keys.wholeVideo())).isEqualTo(suits);
-            assertThat(new FixedProposer(PipelineConfig.DEFAULT, network)
-                            .advice(keys, host, StepProgress.UNSHOWN)
-                            .orElseThrow())
-                    .contains("fixed.camera=always");
+            check.accept(
+                    new FixedCamera(keys, host, network, StepProgress.UNSHOWN),
+                    new FixedProposer(PipelineConfig.DEFAULT, network));
         }
     }
 }

@@ -12,9 +12,7 @@ import org.junit.jupiter.api.Test;
 class MaskPromptsTest {
     private static List<Prompt> prompts(Rle mask) {
         NativeLibraries.load();
-        return MaskPrompts.of(mask.decode()).stream()
-                .map(MaskPrompts.Weighted::prompt)
-                .toList();
+        return MaskPrompts.of(mask.decode());
     }
 
     @Test

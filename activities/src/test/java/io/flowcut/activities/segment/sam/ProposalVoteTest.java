@@ -5,9 +5,11 @@ import static io.flowcut.activities.segment.sam.Rectangles.proposal;
 import static io.flowcut.activities.segment.sam.Rectangles.rectangle;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.models.sam2.Proposal;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ProposalVoteTest {
@@ -15,8 +17,19 @@ class ProposalVoteTest {
     private static final Rle TROUSERS = rectangle(40, 40, 60, 70);
     private static final Rle PERSON = rectangle(40, 10, 60, 70);
 
-    private static ProposalVote vote(Rle foreground) {
-        return new ProposalVote(foreground, foreground);
+    private static final Rle HORSE = rectangle(30, 70, 90, 100);
+
+    private static ProposalVote vote(Rle foreground, List<List<Proposal>> forPoints, Proposal... forBoxes) {
+        return new ProposalVote(
+                foreground,
+                foreground,
+                forPoints,
+                Stream.of(forBoxes).map(List::of).toList());
+    }
+
+    /** What single points propose, each of them only one mask. */
+    private static List<List<Proposal>> each(Proposal... proposals) {
+        return Stream.of(proposals).map(List::of).toList();
     }
 
     private static Rle winner(ProposalVote vote) {
@@ -25,38 +38,59 @@ class ProposalVoteTest {
 
     @Test
     void aPersonWinsOverShirtAndTrousersThoughSamIsSurerOfThese() {
-        ProposalVote vote = vote(PERSON);
-        vote.add(List.of(proposal(PERSON, 0.8f), proposal(SHIRT, 0.97f)), 0.5);
-        vote.add(List.of(proposal(TROUSERS, 0.97f), proposal(PERSON, 0.8f)), 0.5);
+        ProposalVote vote = vote(
+                PERSON,
+                List.of(
+                        List.of(proposal(PERSON, 0.8f), proposal(SHIRT, 0.97f)),
+                        List.of(proposal(TROUSERS, 0.97f), proposal(PERSON, 0.8f))));
+
         assertThat(winner(vote)).isEqualTo(PERSON);
     }
 
     @Test
-    void aHorseWinsOverHorseAndRiderWhichOnlyTheBoxProposes() {
-        Rle horse = rectangle(30, 70, 90, 100);
-        Rle both = PERSON.or(horse);
-        ProposalVote vote = vote(both);
-        vote.add(List.of(proposal(horse, 0.85f)), 0.6);
-        vote.add(List.of(proposal(PERSON, 0.85f)), 0.4);
-        vote.add(List.of(proposal(both, 0.85f)), 0.3);
-        assertThat(winner(vote)).isEqualTo(horse);
-        assertThat(vote.support(proposal(horse, 1))).isGreaterThan(vote.support(proposal(SHIRT, 1)));
+    void aHorseWinsOverHorseAndRiderWhichOnlyTheBoxesProposeThoughSamIsSurerOfThem() {
+        Rle both = PERSON.or(HORSE);
+        Proposal horse = proposal(HORSE, 0.6f);
+        ProposalVote vote = vote(
+                both,
+                each(horse, horse, proposal(SHIRT, 0.6f), proposal(TROUSERS, 0.6f)),
+                proposal(both, 0.9f),
+                proposal(both, 0.9f));
+
+        assertThat(winner(vote)).isEqualTo(HORSE);
+        assertThat(vote.support(horse)).isGreaterThan(vote.support(proposal(SHIRT, 1)));
+    }
+
+    @Test
+    void aBoxKeepsAnObjectWholeThatSomePointsProposeTooHoweverUnsureTheyAre() {
+        Proposal shirt = proposal(SHIRT, 0.6f);
+        Proposal unsure = proposal(PERSON, 0.1f);
+
+        assertThat(winner(vote(
+                        PERSON, each(shirt, shirt, unsure, unsure), proposal(PERSON, 0.9f), proposal(PERSON, 0.9f))))
+                .isEqualTo(PERSON);
+    }
+
+    @Test
+    void aBoxDecidesWhereThePointsAgreeOnNothing() {
+        ProposalVote vote = vote(PERSON, each(proposal(SHIRT, 0.3f), proposal(TROUSERS, 0.3f)), proposal(PERSON, 0.9f));
+
+        assertThat(winner(vote)).isEqualTo(PERSON);
     }
 
     @Test
     void aCarLosesItsSmokeWhereSamIsSureOfTheCarAlone() {
         Rle car = rectangle(20, 20, 60, 50);
         Rle withSmoke = rectangle(20, 20, 100, 50);
-        ProposalVote vote = vote(withSmoke);
-        vote.add(List.of(proposal(car, 0.97f)), 0.5);
-        vote.add(List.of(proposal(withSmoke, 0.6f)), 0.8);
-        assertThat(winner(vote)).isEqualTo(car);
+        Proposal sure = proposal(car, 0.97f);
+        Proposal unsure = proposal(withSmoke, 0.6f);
+
+        assertThat(winner(vote(withSmoke, each(sure, unsure), unsure, unsure))).isEqualTo(car);
     }
 
     @Test
     void theGroundBehindAMaskHasNoVote() {
-        ProposalVote vote = vote(SHIRT);
-        vote.add(List.of(proposal(rectangle(0, 0, SIDE, SIDE), 1)), 1);
-        assertThat(vote.winner()).isEmpty();
+        assertThat(vote(SHIRT, each(proposal(rectangle(0, 0, SIDE, SIDE), 1))).winner())
+                .isEmpty();
     }
 }

@@ -88,9 +88,14 @@ public final class SamSizes {
         RgbImage image = new RgbImage(crop.width(), crop.height(), crop.cut(frame.pixels(), frame.width(), 3));
         Rle expected = Rle.encode(truth.cut(crop)).resized(side / 4, side / 4);
 
-        ProposalVote vote = new ProposalVote(expected, expected);
+        ProposalVote vote;
         try (ImageEmbedding seen = sam.see(SamSegmenter.stretched(image, side), INPUT)) {
-            MaskPrompts.of(expected.decode()).forEach(one -> vote.add(sam.propose(seen, one.prompt()), one.votes()));
+            vote = ProposalVote.of(
+                    expected,
+                    expected,
+                    prompts -> prompts.stream()
+                            .map(prompt -> sam.propose(seen, prompt))
+                            .toList());
         }
         float[] logits = vote.winner().orElseThrow().logits();
         return expected.iou(Rle.encode(
