@@ -27,7 +27,7 @@ class TrackSelectionTest {
     }
 
     private static List<Track> check(Track moving, Track... instances) {
-        return select(moving, 0.8, instances);
+        return select(moving, 0.9, instances);
     }
 
     private static List<Track> select(Track moving, double objectness, Track... instances) {
