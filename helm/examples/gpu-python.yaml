@@ -1,4 +1,4 @@
-# A GPU pool whose image adds Python and a detector to FlowCut's, as docs/cluster.md describes. The CPU pool needs neither.
+# A GPU pool whose image adds Python and a detector or a trainer to FlowCut's, as docs/cluster.md describes. The CPU pool needs neither.
 config:
   storage:
     uri: s3://labels/flowcut

@@ -42,7 +42,6 @@ class Run(NamedTuple):
 RUNS = {
     **{name: Run(name) for name in SETS},
     **{f"{name}-best": Run(name, "--preset best", (SAM,)) for name in SETS},
-    **{f"{name}-davis": Run(name, "--set features.model=davis") for name in SETS},
     **{f"{name}-tiled": Run(name, "--set instances.alwaysTiled=true", reuses=name) for name in ("davis17", "third")},
     "street-coarse": Run("street", "--set instances.coarseOnly=true", reuses="street"),
     **{

@@ -15,6 +15,7 @@ import importlib.metadata
 import importlib.util
 import json
 import os
+import pickle
 import platform
 import queue
 import select
@@ -25,7 +26,7 @@ import sysconfig
 import threading
 import traceback
 import types
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, BinaryIO, NoReturn
@@ -82,52 +83,26 @@ class OutsideFiles:
 
 
 class Model:
-    """The user's model, which is loaded once."""
+    """The user's code."""
 
     def __init__(self, request: dict[str, Any]) -> None:
         self.folder = Path(request["folder"])
         # A model of one file runs from a copy, but messages name the file that its user edits.
         self.file: str = request["file"]
         self.is_one_file: bool = request["oneFile"]
-        self.floor: float = request["floor"]
-        self.classes: list[str] = []
-        self.outside = OutsideFiles(self.folder)
-        self.function: Callable[[list[NDArray[Any]]], Any] | None = None
         # The line that is blamed for a wrong result, which has no traceback.
         self.place = self.file
 
-    def load(self, device: str, may_use_cpu: bool, words: list[str]) -> dict[str, Any]:
-        # It is imported here, so that its absence is reported like that of any other package.
-        import numpy  # noqa: F401
-
-        module = self.execute()
-        declared = getattr(module, "CLASSES", None)
-        if declared is not None and not is_list_of_names(declared):
-            raise ContractError(f"CLASSES must be a list of names, but is {declared!r:.80}")
-        load = getattr(module, "load", None)
-        if not callable(load):
-            raise ContractError("it has no function load(device, classes)")
-        self.classes = list(declared or words)
-        if not self.classes:
-            raise ContractError("it has no CLASSES, so --classes must give the text prompts")
-        self.blame(load)
-        if may_use_cpu and torch_cannot_use(device):
-            device = "cpu"
-        try:
-            self.function = load(device, list(self.classes))
-        except Exception:
-            # The model may have imported PyTorch only in this call.
-            if not (may_use_cpu and torch_cannot_use(device)):
-                raise
-            device = "cpu"
-            self.function = load(device, list(self.classes))
-        if not callable(self.function):
-            raise ContractError(f"load must return a function, but returns {type(self.function).__name__}")
-        self.blame(self.function)
-        return {"classes": self.classes, "takesWords": declared is None, "packages": self.packages(), "device": device}
-
-    def execute(self) -> types.ModuleType:
-        os.chdir(self.folder)
+    def execute(self, own_directory: bool, weights: str = "") -> types.ModuleType:
+        """A directory of its own has links to the weights and to the model's files. Nothing is imported from it."""
+        directory = self.folder
+        if own_directory:
+            directory = Path(__file__).with_name("working")
+            directory.mkdir()
+            entries = [*self.folder.iterdir(), *(Path(weights).iterdir() if weights else ())]
+            for name, entry in {entry.name: entry for entry in entries}.items():
+                (directory / name).symlink_to(entry)
+        os.chdir(directory)
         sys.path.insert(0, str(self.folder))
         sys.argv = [self.file]
         module = types.ModuleType("model")
@@ -158,21 +133,6 @@ class Model:
         known = [f"{name} {version}" for name, version in versions.items() if version]
         return ", ".join([f"Python {platform.python_version()}", *known])
 
-    def detect(self, images: list[NDArray[Any]]) -> Callable[[], dict[str, Any]]:
-        """Runs the model, and returns what makes the answer."""
-        assert self.function is not None
-        results = self.function(list(images))
-        if isinstance(results, types.GeneratorType):
-            results = list(results)
-        if not isinstance(results, (list, tuple)):
-            raise ContractError(f"the function must return a list of results, but returns {type(results).__name__}")
-        if len(results) != len(images):
-            raise ContractError(f"the function returns {len(results)} results for {len(images)} images")
-        batch = Batch(images[0].shape[:2], self.classes, self.floor)
-        batch.take(results)
-        files = self.outside.inputs()
-        return lambda: {**batch.encode(), "files": files}
-
     def describe(self, error: BaseException) -> str:
         """One line with the last place in the model's own code that an error has passed."""
         if isinstance(error, ContractError):
@@ -202,6 +162,86 @@ class Model:
         return any(
             os.path.isfile(Path(self.file).parent / text) and not os.path.exists(self.folder / text) for text in texts
         )
+
+
+class Detector(Model):
+    """The user's model, which is loaded once."""
+
+    def __init__(self, request: dict[str, Any]) -> None:
+        super().__init__(request)
+        self.floor: float = request["floor"]
+        # The folder with what a trainer has written; empty for any other model.
+        self.weights: str = request["weights"]
+        self.classes: list[str] = []
+        self.outside = OutsideFiles(self.folder)
+        self.function: Callable[[list[NDArray[Any]]], Any] | None = None
+
+    def load(self, device: str, may_use_cpu: bool, words: list[str]) -> dict[str, Any]:
+        # It is imported here, so that its absence is reported like that of any other package.
+        import numpy  # noqa: F401
+
+        with refusing_pickles() if self.weights else contextlib.nullcontext():
+            return self.call_load(self.execute(bool(self.weights), self.weights), device, may_use_cpu, words)
+
+    def call_load(self, module: types.ModuleType, device: str, may_use_cpu: bool, words: list[str]) -> dict[str, Any]:
+        declared = getattr(module, "CLASSES", None)
+        if declared is not None and not is_list_of_names(declared):
+            raise ContractError(f"CLASSES must be a list of names, but is {declared!r:.80}")
+        load = getattr(module, "load", None)
+        if not callable(load):
+            raise ContractError("it has no function load(device, classes)")
+        self.classes = list(declared or words)
+        if not self.classes:
+            raise ContractError("it has no CLASSES, so --classes must give the text prompts")
+        self.blame(load)
+        if may_use_cpu and torch_cannot_use(device):
+            device = "cpu"
+        try:
+            self.function = load(device, list(self.classes))
+        except Exception:
+            # The model may have imported PyTorch only in this call.
+            if not (may_use_cpu and torch_cannot_use(device)):
+                raise
+            device = "cpu"
+            self.function = load(device, list(self.classes))
+        if not callable(self.function):
+            raise ContractError(f"load must return a function, but returns {type(self.function).__name__}")
+        self.blame(self.function)
+        return {"classes": self.classes, "takesWords": declared is None, "packages": self.packages(), "device": device}
+
+    def detect(self, images: list[NDArray[Any]]) -> Callable[[], dict[str, Any]]:
+        """Runs the model, and returns what makes the answer."""
+        assert self.function is not None
+        results = self.function(list(images))
+        if isinstance(results, types.GeneratorType):
+            results = list(results)
+        if not isinstance(results, (list, tuple)):
+            raise ContractError(f"the function must return a list of results, but returns {type(results).__name__}")
+        if len(results) != len(images):
+            raise ContractError(f"the function returns {len(results)} results for {len(images)} images")
+        batch = Batch(images[0].shape[:2], self.classes, self.floor)
+        batch.take(results)
+        files = self.outside.inputs()
+        return lambda: {**batch.encode(), "files": files}
+
+
+@contextlib.contextmanager
+def refusing_pickles() -> Iterator[None]:
+    """Weights may come from a registry, so they must not name code. PyTorch's weights_only does not use this event."""
+    loading = True
+
+    def refuse(event: str, arguments: tuple[Any, ...]) -> None:
+        if loading and event == "pickle.find_class":
+            raise pickle.UnpicklingError(
+                f"trained weights must be data, but a pickle asks for {'.'.join(arguments)};"
+                " use safetensors, ONNX, or torch.load with weights_only=True"
+            )
+
+    sys.addaudithook(refuse)
+    try:
+        yield
+    finally:
+        loading = False
 
 
 def torch_cannot_use(device: str) -> bool:
@@ -282,7 +322,8 @@ def end_if_failed(sent: Future[None]) -> None:
         os._exit(1)
 
 
-def serve() -> None:
+def open_pipes() -> tuple[BinaryIO, BinaryIO]:
+    """The requests and the answers."""
     # From here on, whatever the model or its native libraries print goes to standard error, and they read nothing.
     requests, answers = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
     nothing = os.open(os.devnull, os.O_RDWR)
@@ -295,8 +336,13 @@ def serve() -> None:
         fcntl.fcntl(requests, fcntl.F_SETPIPE_SZ, 1 << 20)
     answers.write(GREETING)
     answers.flush()
+    return requests, answers
+
+
+def serve() -> None:
+    requests, answers = open_pipes()
     first = json.loads(requests.readline())
-    model = Model(first)
+    model = Detector(first)
     send(answers, model, attempt(model, model.load, first["device"], first["mayUseCpu"], first["words"]))
     batches: queue.SimpleQueue[list[NDArray[Any]]] = queue.SimpleQueue()
     threading.Thread(target=read_batches, args=(requests, batches), daemon=True).start()
@@ -321,19 +367,20 @@ def is_child(process: Path) -> bool:
         return False
 
 
-def supervise(child: int) -> NoReturn:
+def supervise(child: int, pass_on_sigterm: bool) -> NoReturn:
     """Ends the model and all that it has started when FlowCut is gone or says so, or when the model has crashed.
 
     This takes a process of its own, since a model that hangs in native code runs no thread and no signal handler.
     """
     stop: list[int] = []
-    signal.signal(signal.SIGTERM, lambda number, _: stop.append(number))
+    signal.signal(signal.SIGTERM, lambda number, _: os.kill(child, number) if pass_on_sigterm else stop.append(number))
     # The kernel closes FlowCut's end of the pipe however FlowCut ends.
     pipe = select.poll()
     pipe.register(0, select.POLLHUP)
     ended = status = 0
     while not (ended == child or stop or pipe.poll(0 if ended else 100)):
         ended, status = os.waitpid(-1, os.WNOHANG)
+    signal.signal(signal.SIGTERM, signal.SIG_IGN)
     with contextlib.suppress(ProcessLookupError):
         os.killpg(child, signal.SIGKILL)
     if ended != child:
@@ -346,7 +393,7 @@ def supervise(child: int) -> NoReturn:
     os._exit(code if code >= 0 else 128 - code)
 
 
-def main() -> None:
+def main(work: Callable[[], None], pass_on_sigterm: bool) -> None:
     # Ctrl-C on a terminal is for FlowCut, which lets the running batch finish.
     with contextlib.suppress(PermissionError):
         os.setsid()
@@ -357,12 +404,12 @@ def main() -> None:
     with contextlib.suppress(ProcessLookupError, PermissionError):
         os.setpgid(child, 0)
     if child:
-        supervise(child)
+        supervise(child, pass_on_sigterm)
     if sys.platform == "linux":
         # Should somebody kill the supervising process, the kernel ends this one.
         ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
-    serve()
+    work()
 
 
 if __name__ == "__main__":
-    main()
+    main(serve, pass_on_sigterm=False)

@@ -211,6 +211,7 @@ class ArchitectureTest {
                 "ArtifactStore",
                 "Garbage",
                 "Scratch",
+                "ScratchFolder",
                 "SpillFile",
                 "WorkFolder",
                 // The caches of models and libraries.

@@ -50,9 +50,8 @@ public record ChunkActivitiesImpl(Host host, Networks networks) implements Chunk
                 host.videos().apply(video),
                 () -> work.planner().estimator(networks));
         Supplier<CoarseFlow> reducing = () -> new CoarseFlow(Records.open(host.scratch(), flow), pairing);
-        Optional<ObjectnessNetwork> objectness = method.usesObjectness()
-                ? Optional.of(networks.objectness(method.config().features()))
-                : Optional.empty();
+        Optional<ObjectnessNetwork> objectness =
+                method.usesObjectness() ? Optional.of(networks.objectness()) : Optional.empty();
         Supplier<TokensStep> describing = () -> new TokensStep(
                 video, frames, pairing, host.videos().apply(video), Records.open(host.scratch(), flow), objectness);
         StepStats stats = host.runner().run(flow, frames, estimating, host.scratch(), progress);

@@ -31,9 +31,10 @@ record PythonModelCheck(DetectorConfig detector, PythonModel python, PythonModel
     /** The most frames of a video in which a first object is looked for. */
     private static final int FRAMES = 8;
 
-    /** Empty unless the detector is in Python. */
+    /** Empty unless the detector is in Python. A trained model has the digest of its weights, and its training has shown what it gives. */
     static Optional<PythonModelCheck> of(DetectorConfig detector, PythonModels models) {
         return detector.python()
+                .filter(python -> python.weights().isEmpty())
                 .flatMap(python ->
                         models.revisions().map(revisions -> new PythonModelCheck(detector, python, models, revisions)));
     }

@@ -49,9 +49,7 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
                     List.of());
         }
         List<ModelUse> shipped = config.method().usesObjectness()
-                ? List.of(
-                        ShippedModel.objectness(config.features()).use(),
-                        ShippedModel.fusion(config.features()).use())
+                ? List.of(ShippedModel.OBJECTNESS.use(), ShippedModel.FUSION.use())
                 : List.of();
         try (FlowEstimator estimator = planner.estimator(networks)) {
             String objectness = shipped.isEmpty() ? "" : shipped.get(0).sha256();

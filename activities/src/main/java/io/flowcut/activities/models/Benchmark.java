@@ -246,7 +246,7 @@ public final class Benchmark {
             return () -> backbone.tokens(List.of(frame), ROWS, COLUMNS).values();
         }
         ImageTensor images = new ImageTensor(model.card().input());
-        FusionNetwork fusion = new FusionNetwork(runtime, model);
+        FusionNetwork fusion = new FusionNetwork(runtime);
         float[] plane = Arrays.copyOf(images.of(List.of(frame), 144, 256).values(), 144 * 256);
         return () -> fusion.process(Collections.nCopies(CUES, plane), 256, 144);
     }

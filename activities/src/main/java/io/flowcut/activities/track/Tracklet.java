@@ -38,6 +38,11 @@ final class Tracklet {
     /** The distance that their centres never exceed, in the same unit. The ends of an object that is four times as long as wide stay within it. */
     private static final double LONGEST = 2;
 
+    /** The length of the mean direction from one centre to the other. The ends of an object stay on their sides, and 0.9 allows a turn of about 90 degrees. */
+    private static final double LEAST_STEADINESS = 0.9;
+    /** In fewer frames together, the centre of a piece that appears or vanishes jumps too much to show a turn. */
+    private static final int FRAMES_OF_A_TURN = 12;
+
     private final NavigableMap<Integer, Sighting> sightings = new TreeMap<>();
 
     /** Of each identity that it has, since when that holds. */
@@ -116,7 +121,7 @@ final class Tracklet {
     /**
      * Whether both are parts of one object: beside each other, the one grows by what the other one loses. So do the ends of what
      * passes behind something, and parts that are found as one from some frame on. Of two objects that pass each other the centres
-     * meet; and what is found again had not become a part of the other one. An object that covers another one has come from farther away.
+     * meet, or go around each other; and what is found again had not become a part of the other one. An object that covers another one has come from farther away.
      */
     boolean isPartOfOneWith(Tracklet other) {
         int from = Math.max(first(), other.first());
@@ -126,6 +131,8 @@ final class Tracklet {
         List<Double> others = new ArrayList<>();
         double both = 0;
         DoubleSummaryStatistics distances = new DoubleSummaryStatistics();
+        double across = 0;
+        double down = 0;
         int end = Math.min(to + around, Math.max(last(), other.last()));
         for (int t = Math.max(from - around, Math.min(first(), other.first())); t <= end; t++) {
             Sighting here = sightings.get(t);
@@ -139,6 +146,9 @@ final class Tracklet {
             others.add(otherArea);
             both = Math.max(both, area + otherArea);
             if (here != null && there != null) {
+                double direction = Math.atan2(here.y() - there.y(), here.x() - there.x());
+                across += Math.cos(direction);
+                down += Math.sin(direction);
                 distances.accept(Math.hypot(here.x() - there.x(), here.y() - there.y()));
             }
         }
@@ -148,7 +158,9 @@ final class Tracklet {
                 && Math.min(lost, gained) > Math.max(LEAST_CHANGE * both, Math.max(lost, gained) / 2)
                 && distances.getMin() > NEAREST * Math.sqrt(both)
                 && distances.getMin() < FARTHEST * Math.sqrt(both)
-                && distances.getMax() < LONGEST * Math.sqrt(both);
+                && distances.getMax() < LONGEST * Math.sqrt(both)
+                && (distances.getCount() < FRAMES_OF_A_TURN
+                        || Math.hypot(across, down) > LEAST_STEADINESS * distances.getCount());
     }
 
     /** Whether it was not found in a frame, but before and after it. */

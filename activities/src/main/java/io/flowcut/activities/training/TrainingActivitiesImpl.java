@@ -7,6 +7,10 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.training.experiments.LiveTracking;
+import io.flowcut.activities.training.experiments.TrackedWorkflow;
+import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
+import io.flowcut.activities.training.experiments.TrainingTracker;
 import io.flowcut.activities.training.run.DatasetReader;
 import io.flowcut.activities.training.run.LegTrainer;
 import io.flowcut.activities.training.run.LegTrainer.LegLength;
@@ -27,13 +31,20 @@ import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
 import io.flowcut.workflows.training.TrainingActivities.ValidationRequest;
 import io.flowcut.workflows.training.TrainingData;
+import io.flowcut.workflows.training.TrainingRequest;
+import io.flowcut.workflows.training.TrainingRequest.TrainingState;
 import io.flowcut.workflows.training.Validation;
 import java.nio.file.Path;
 import java.util.function.Function;
 
 /** The steps of a training as Temporal activities. Models are validated once: the store keeps the metrics. */
 public record TrainingActivitiesImpl(
-        ArtifactStore store, TrainingBackend backend, DatasetReader datasets, FileSystem outputs, LegLength length)
+        ArtifactStore store,
+        TrainingBackend backend,
+        DatasetReader datasets,
+        FileSystem outputs,
+        LegLength length,
+        TrainingTracker tracker)
         implements TrainingActivities {
     /** To be raised when the same model gets other metrics. */
     private static final int VALIDATION_VERSION = 3;
@@ -61,6 +72,18 @@ public record TrainingActivitiesImpl(
     @Override
     public LegResult trainLeg(LegRequest request) {
         return ActivityBoundary.call(reporter -> new LegTrainer(store, backend, length).run(request, reporter::report));
+    }
+
+    @Override
+    public LegResult runTrainer(TrainingRequest request) {
+        TrainingState state = request.resumeFrom().orElseThrow();
+        TrackedWorkflow workflow = TrackingActivitiesImpl.currentWorkflow();
+        return ActivityBoundary.call(progress -> {
+            try (LiveTracking tracking = new LiveTracking(tracker, request, workflow)) {
+                return backend.trainers(request.config())
+                        .run(RoundRequest.of(request, state.data(), state.round()), progress, tracking::offer);
+            }
+        });
     }
 
     @Override

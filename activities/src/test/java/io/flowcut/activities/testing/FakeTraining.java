@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.models.trained.ClipFrames;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.ClipSource.TrainingClip;
+import io.flowcut.activities.training.run.TrainerRunner;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.activities.training.session.TrainingSession.NonFiniteLossException;
@@ -259,5 +260,10 @@ public final class FakeTraining implements TrainingBackend {
         public void close() {
             // Nothing is open.
         }
+    }
+
+    @Override
+    public TrainerRunner trainers(TrainingConfig config) {
+        throw new UnsupportedOperationException("this backend runs no trainers");
     }
 }

@@ -18,11 +18,7 @@ public final class MakersPython {
      * @param script a resource, whose first argument is the folder that it writes into
      */
     public static void run(String variable, String script, Path folder, String... arguments) throws Exception {
-        String python = System.getenv(variable);
-        if (python == null && "1".equals(System.getenv("FLOWCUT_REQUIRE_SERVICES"))) {
-            throw new IllegalStateException(variable + " is not set");
-        }
-        Assumptions.assumeTrue(python != null, "skipped: " + variable + " names no Python with the makers' tools");
+        String python = python(variable);
         Path file = Path.of(MakersPython.class.getResource(script).toURI());
         Path log = folder.resolve("log.txt");
         Stream<String> start = Stream.of(python, "-B", file.toString(), folder.toString());
@@ -32,5 +28,15 @@ public final class MakersPython {
                 .redirectOutput(log.toFile())
                 .start();
         assertThat(process.waitFor()).as(Files.readString(log)).isZero();
+    }
+
+    /** The Python that a variable names. */
+    public static String python(String variable) {
+        String python = System.getenv(variable);
+        if (python == null && "1".equals(System.getenv("FLOWCUT_REQUIRE_SERVICES"))) {
+            throw new IllegalStateException(variable + " is not set");
+        }
+        Assumptions.assumeTrue(python != null, "skipped: " + variable + " names no Python with the makers' tools");
+        return python;
     }
 }

@@ -10,8 +10,11 @@ import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.VideoProber;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PredictionConfig;
+import io.flowcut.workflows.config.Settings;
 import java.util.List;
+import java.util.Map;
 
 /** The inference of a trained model on the CPU, as a worker has it. */
 public final class Predictors {
@@ -27,6 +30,9 @@ public final class Predictors {
                 new FrameRunner(WORKERS),
                 video -> VideoIndex.open(video, storage));
         return new VideoPredictor(
-                host, Networks.of(runtime, architectures, storage.files()), new VideoProber(storage), config);
+                host,
+                Networks.of(runtime, architectures, storage.files()),
+                new VideoProber(storage),
+                Settings.with(PipelineConfig.DEFAULT, Map.of("prediction", config)));
     }
 }

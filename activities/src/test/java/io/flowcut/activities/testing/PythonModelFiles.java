@@ -82,4 +82,51 @@ public final class PythonModelFiles {
                 .flatMap(process -> process.info().command())
                 .isPresent();
     }
+
+    /** The line of {@link #trainer} that has the code for each step. */
+    public static final int LINE_IN_STEP = 19;
+
+    /**
+     * A trainer of {@code steps} steps that saves after each of them. Its model finds a square whose side is the parameter {@code side}.
+     *
+     * @param journal gets a line "start STEP PID DATA" for each call of train
+     * @param inStep a line of code that runs before each step is logged
+     */
+    public static String trainer(Path journal, String inStep) {
+        return """
+                import json, os, pickle, signal, sys, time
+                from pathlib import Path
+                import numpy as np
+
+                FORMAT = "yolo"
+
+                def note(line):
+                    with open("%s", "a") as journal:
+                        print(line, file=journal)
+
+                def first_time(word):
+                    return word not in Path("%1$s").read_text().split() and not note(word + " here")
+
+                def train(data, out, run):
+                    done = int((run.restored / "inner/step").read_text()) if run.restored else 0
+                    note(f"start {done} {os.getpid()} {(data / 'data.yaml').stat().st_mtime_ns}")
+                    for step in range(done + 1, run.params.get("steps", 3) + 1):
+                        loss, saves = 1 / step, True
+                        %s
+                        run.log({"loss": loss, "metrics/mAP50(B)": step / 100}, step)
+                        Path("state/inner").mkdir(parents=True, exist_ok=True)
+                        Path("state/inner/step").write_text(str(step))
+                        if saves:
+                            run.save("state")
+                    (out / "side.json").write_text(json.dumps(run.params.get("side", 16)))
+
+                def load(device, classes):
+                    side = json.loads(Path("side.json").read_text())
+                    def detect(image):
+                        mask = np.zeros((1, *image.shape[:2]), bool)
+                        mask[0, :side, :side] = True
+                        return dict(xyxy=[[0, 0, side, side]], confidence=[0.9], class_id=[0], mask=mask)
+                    return lambda images: [detect(image) for image in images]
+                """.formatted(journal, inStep);
+    }
 }

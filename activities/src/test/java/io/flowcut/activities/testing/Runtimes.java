@@ -10,7 +10,6 @@ import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.models.runtime.Placement;
 import io.flowcut.activities.models.store.ModelCache;
-import io.flowcut.activities.models.store.ShippedModel;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -18,7 +17,7 @@ import java.util.List;
 public final class Runtimes {
     public static final ModelRuntime CPU = new ModelRuntime(new ModelCache(Path.of("no-models")), "cpu", 0);
     public static final ObjectnessNetwork OBJECTNESS = new ObjectnessNetwork(CPU);
-    public static final FusionNetwork FUSION = new FusionNetwork(CPU, ShippedModel.FUSION);
+    public static final FusionNetwork FUSION = new FusionNetwork(CPU);
 
     private Runtimes() {}
 

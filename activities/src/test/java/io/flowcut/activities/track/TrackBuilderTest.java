@@ -170,6 +170,21 @@ class TrackBuilderTest {
     }
 
     @Test
+    void twoObjectsThatGoAroundEachOtherStayTwoAlthoughOneGrowsAsTheOtherShrinks() {
+        IntFunction<FrameObjects> masks = t -> {
+            int dx = (int) Math.round(14 * Math.cos(t * Math.PI / 24));
+            int dy = (int) Math.round(14 * Math.sin(t * Math.PI / 24));
+            int growing = 12 + t / 4;
+            int shrinking = 18 - t / 4;
+            return Scene.frame(
+                    t,
+                    Scene.box(50 + dx - growing / 2, 35 + dy - growing / 2, growing, growing),
+                    Scene.box(50 - dx - shrinking / 2, 35 - dy - shrinking / 2, shrinking, shrinking));
+        };
+        assertThat(track(24, masks, t -> Scene.moving(0, 0))).hasSize(2);
+    }
+
+    @Test
     void keepsOneIdentityForWhatPassesBehindAPost() {
         // 40 pixels long and 3 a frame fast; the post covers the columns from 55 to 64.
         IntFunction<FrameObjects> masks = t -> {

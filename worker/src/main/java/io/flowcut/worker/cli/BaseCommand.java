@@ -124,7 +124,7 @@ abstract class BaseCommand implements Callable<Integer> {
                 "--prompts-format");
         RegisteredModels registry = new RegisteredModels(environment());
         // This comes first, so that no code is run which the registry has sent.
-        FlowCutConfig allowed = PythonPinning.allowNamed(given, store);
+        FlowCutConfig allowed = PythonPinning.allowNamed(ModelPaths.withFolders(given), store);
         FlowCutConfig fetched =
                 registry.forLabelling(allowed, model -> fetch(registry, model, store.apply(given.storage())));
         return UnknownClasses.cover(ModelPaths.resolve(fetched, store), this::note);

@@ -45,7 +45,7 @@ final class HelpPages {
             "Classes (by default, every track is an \"object\")",
             "--classes --examples --clusters",
             "Self-training",
-            "--scene --sample --rounds",
+            "--scene --trainer --param --sample --rounds",
             "Part of the video",
             "--start --end --fps --region --arena --ignore --channel --slice",
             "Reading your own labels",

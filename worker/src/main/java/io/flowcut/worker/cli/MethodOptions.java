@@ -20,7 +20,7 @@ final class MethodOptions {
             paramLabel = "MODEL",
             description =
                     "Label every object that a detector recognises, whether or not it moves. MODEL is a pretrained detector"
-                            + " such as detr-resnet-50, a Python file, a folder with model.py, or a model from flowcut train. Use"
+                            + " such as detr-resnet-50, a Python file, a folder with model.py, a model from flowcut train, or models:/NAME@ALIAS. Use"
                             + " --classes to filter its classes or to give it text prompts. Detectors are trained on human annotations.")
     private Optional<String> detector = Optional.empty();
 

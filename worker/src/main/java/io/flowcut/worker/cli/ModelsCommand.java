@@ -28,10 +28,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "models",
-        description = "Add, list and check pretrained networks.",
+        description = "Add, register, list and check models.",
         subcommands = {
             ModelsCommand.Listing.class,
             ModelsAddCommand.class,
+            ModelsRegisterCommand.class,
             ModelsCommand.Verify.class,
             ModelsCommand.Info.class
         })

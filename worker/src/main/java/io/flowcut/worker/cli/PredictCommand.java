@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
         name = "predict",
         customSynopsis = "flowcut predict INPUT... -m=MODEL -o=DIR [OPTIONS]",
         description = {
-            "Label videos with a model that you trained.",
+            "Label videos with your own model.",
             "",
             "Runs the model, and links its instances into tracks. The tracks have classes if the model was trained"
                     + " with classes. This is the same as flowcut label with --set prediction.model=MODEL, and writes the same"
@@ -31,7 +31,7 @@ final class PredictCommand extends LabelCommand {
             paramLabel = "MODEL",
             required = true,
             description =
-                    "The model: a folder that flowcut train wrote, s3://bucket/prefix, a name in the model cache, or"
+                    "The model: a folder that flowcut train wrote, s3://bucket/prefix, a Python file, a name in the model cache, or"
                             + " models:/NAME@ALIAS, models:/NAME/VERSION or models:/NAME/latest in MLflow's registry.")
     private String model;
 

@@ -61,6 +61,9 @@ final class SelfTrainCommand extends BaseCommand {
                             + " scale and lighting.")
     private boolean scene;
 
+    @Mixin
+    private TrainerOptions trainer;
+
     @Option(
             names = "--sample",
             paramLabel = "N",
@@ -105,7 +108,9 @@ final class SelfTrainCommand extends BaseCommand {
         RegisteredModels.checkName("--register", model);
         var job = new SelfTrainingJob(
                 videos.inputs, videos.name.orElseGet(JobOutput.of(out)::name), model, replace.wanted);
-        FlowCutConfig given = SelfTrainSettings.load(defaults -> config.load(environment(), defaults, settings()));
+        refuseIf(isGiven("--trainer"), "with --trainer", "--scene");
+        FlowCutConfig given =
+                trainer.pin(SelfTrainSettings.load(defaults -> config.load(environment(), defaults, settings())));
         Function<StorageConfig, StorageOptions> store =
                 storage -> detach ? storage.shared() : Output.store(storage, out);
         FlowCutConfig loaded = withInitialWeights(withModel(given, videos.inputs, store), store);
@@ -128,6 +133,7 @@ final class SelfTrainCommand extends BaseCommand {
 
     private List<String> settings() {
         List<String> settings = new ArrayList<>(videos.settings());
+        settings.addAll(trainer.settings());
         if (scene) {
             settings.add("network.backbone=" + NetworkConfig.SCENE);
         }

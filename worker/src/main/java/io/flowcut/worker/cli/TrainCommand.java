@@ -11,6 +11,7 @@ import io.flowcut.worker.jobs.client.TrainingJob;
 import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.training.TrainingResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Option;
             "Train a segmentation model on an assembled dataset.",
             "",
             "Writes model/ (for flowcut predict), curves/, config.json and training.json. If the command is"
-                    + " interrupted, repeat it to resume from the last checkpoint. The final weights are the same on the same"
+                    + " interrupted, repeat it to resume from the last checkpoint. FlowCut's own models get the same weights on the same"
                     + " kind of CPU. Losses and metrics are logged to the MLflow server in MLFLOW_TRACKING_URI. Without a server,"
                     + " you can upload them later with flowcut tracking push."
         },
@@ -31,7 +32,9 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  flowcut train --data out/dataset --out out/model",
-            "  flowcut train --data out/dataset --out out/longer --rounds 2 --set training.steps=1000",
+            "  flowcut train --data out/dataset --out out/longer --set training.steps=4000",
+            "  flowcut train --data out/dataset --out out/yolo --trainer yolo11n-seg.pt",
+            "  flowcut train --data out/dataset --out out/own --trainer model.py --param epochs=50",
             "",
             "Exit codes: 0 done, 1 failed, 2 usage, 5 the model failed its check, 130/143 stopped."
         })
@@ -70,6 +73,9 @@ final class TrainCommand extends BaseCommand {
                             + " r50 (from the paper; needs a GPU). Other settings override the preset.")
     private Preset.Training preset = Preset.Training.DINOV2;
 
+    @Mixin
+    private TrainerOptions trainer;
+
     @Option(
             names = "--rounds",
             paramLabel = "N",
@@ -96,9 +102,13 @@ final class TrainCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        ConfigLoader.Given ofUser =
-                config.read(environment(), rounds == null ? List.of() : List.of("rounds.count=" + rounds));
-        FlowCutConfig given = config.load(ofUser, preset.settings());
+        refuseIf(isGiven("--trainer"), "with --trainer", "--preset");
+        List<String> assignments = new ArrayList<>(trainer.settings());
+        if (rounds != null) {
+            assignments.add("rounds.count=" + rounds);
+        }
+        ConfigLoader.Given ofUser = config.read(environment(), assignments);
+        FlowCutConfig given = trainer.pin(config.load(ofUser, preset.settings()));
 
         given.training().checkSizes();
         JobOutput.of(out).checkStart(given.training().network());

@@ -62,7 +62,7 @@ record TrainingReporter(Terminal terminal, OutputOptions output) {
         return json;
     }
 
-    private static String line(ContestScores scores) {
+    static String line(ContestScores scores) {
         return String.format(
                 Locale.ROOT,
                 "contest: AP %.1f against %.1f of the champion, version %s, on %d validation segments: %s",
@@ -76,7 +76,8 @@ record TrainingReporter(Terminal terminal, OutputOptions output) {
     private static String line(RoundResult round) {
         String metrics = round.model()
                 .validation()
-                .map(best -> String.format(Locale.ROOT, "AP50 %.1f, AP %.1f", 100 * best.ap50(), 100 * best.ap())
+                .map(best -> (best.ofBoxes() ? "box " : "")
+                        + String.format(Locale.ROOT, "AP50 %.1f, AP %.1f", 100 * best.ap50(), 100 * best.ap())
                         + (best.segments() > 0 ? " on " + best.segments() + " validation segments" : "")
                         + best.score()
                                 .map(score -> String.format(Locale.ROOT, ", score %.2f on held-back tracks", score))

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.common.collect.Maps;
 import com.google.common.io.Resources;
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Settings;
@@ -70,7 +71,7 @@ public final class ConfigLoader {
         public FlowCutConfig on(Map<String, Object> base) {
             Map<String, Object> all = new LinkedHashMap<>(base);
             all.putAll(settings);
-            return build(all);
+            return buildNew(all);
         }
     }
 
@@ -116,7 +117,7 @@ public final class ConfigLoader {
                 throw FlowCutException.config("settings: " + key + " is not for a request; allowed: " + sections);
             }
         }
-        return build(given);
+        return buildNew(given);
     }
 
     /** The keys that the settings of a request give, whether they are nested or not. */
@@ -168,6 +169,15 @@ public final class ConfigLoader {
     public FlowCutConfig ofApplication(Map<String, ?> settings) {
         Map<String, Object> given = readEnvironment();
         given.putAll(flatten("settings", "", Json.COMPACT.valueToTree(settings)));
+        return build(given);
+    }
+
+    /** Refuses what only stored outputs may still say. */
+    private static FlowCutConfig buildNew(Map<String, Object> given) {
+        if (FeaturesConfig.DAVIS.equals(given.get("features.model"))) {
+            throw FlowCutException.config(
+                    "features.model: davis has been removed, since the default method scores nearly as high; remove the setting");
+        }
         return build(given);
     }
 
@@ -236,6 +246,9 @@ public final class ConfigLoader {
     private static String text(ConfigKey key, JsonNode value) {
         if (value.isValueNode()) {
             return value.isNull() ? "" : value.asText();
+        }
+        if (value.isObject() && key.setting().form() == Settings.Form.OBJECT_OR_EMPTY) {
+            return value.toString();
         }
         // Class names and phrases may be given as a list.
         if (!value.isArray() || !key.section().equals("classes") || key.type() != String.class) {

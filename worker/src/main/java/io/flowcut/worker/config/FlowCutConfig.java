@@ -41,6 +41,10 @@ public record FlowCutConfig(
         return new FlowCutConfig(pipeline, other, training, storage, models, worker, metrics, log);
     }
 
+    public FlowCutConfig with(TrainingConfig other) {
+        return new FlowCutConfig(pipeline, assembly, other, storage, models, worker, metrics, log);
+    }
+
     /** This configuration with another value of one setting. */
     public FlowCutConfig with(String key, Object value) {
         return (FlowCutConfig) ConfigSchema.rebuild(this, Map.of(key, value));

@@ -31,7 +31,7 @@ public record ModelsConfig(
         @Setting(value = "threads that one model may use; 0 = one per core", min = 0, max = 256)
         int threads,
 
-        @Setting("the interpreter for Python detectors: a path, or a name on the PATH")
+        @Setting("the interpreter for Python detectors and trainers: a path, or a name on the PATH")
         String python,
 
         @Setting(

@@ -17,6 +17,7 @@ import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.PackagedModel;
 import io.flowcut.activities.models.store.PythonSource;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
@@ -41,6 +42,7 @@ public final class PythonPinning {
     private final ModelCache cache;
     private final Optional<PythonCatalog> catalog;
     private final ModelRevisions revisions;
+    private final Optional<PackagedModel> packaged;
 
     private PythonPinning(FlowCutConfig config, FileSystem files, StorageOptions store) {
         this.config = config;
@@ -49,6 +51,7 @@ public final class PythonPinning {
         cache = config.models().open();
         catalog = PythonCatalog.of(config.storage(), files);
         revisions = new ModelRevisions(files, Location.of(store.uri()));
+        packaged = PackagedModel.at(detector.model(), files);
     }
 
     /**
@@ -88,7 +91,8 @@ public final class PythonPinning {
             inCache().ifPresent(model -> catalog.get().addByDigest(model.card()));
             return config;
         }
-        Optional<PythonSource> source = file.or(() -> inCache().map(ModelFolder::pythonSource));
+        Optional<PythonSource> source = file.or(() ->
+                inCache().filter(model -> model.card().detector().isPresent()).map(ModelFolder::pythonSource));
         if (source.isEmpty()) {
             return config;
         }
@@ -131,6 +135,9 @@ public final class PythonPinning {
     private Optional<ModelCard> findCard() {
         String name = detector.model();
         String digest = detector.sha256();
+        if (packaged.isPresent()) {
+            return packaged.filter(PackagedModel::isInPython).map(this::withCode);
+        }
         if (!digest.isEmpty()) {
             return Optional.of(config.models()
                     .named()
@@ -152,10 +159,33 @@ public final class PythonPinning {
         return catalog.flatMap(shared -> shared.byName(name));
     }
 
+    /** The card of a model whose code has to be in a model cache. With a shared store, that may be the cache of any worker. */
+    private ModelCard withCode(PackagedModel model) {
+        String digest = model.card().sha256().orElse("");
+        if (!detector.sha256().isEmpty() && !detector.sha256().equals(digest)) {
+            throw missingModel(
+                    model.folder(),
+                    "the SHA-256 of its code is " + digest + ", but detector.sha256 is " + detector.sha256());
+        }
+        if (digest.isEmpty()
+                || (catalog.isEmpty()
+                        && config.models().inPython().added(digest).isEmpty())) {
+            throw missingModel(
+                    model.folder(),
+                    "its code is not in the model cache; if you trust that code, run: flowcut models add "
+                            + model.folder().resolve(PackagedModel.CODE) + " --name NAME");
+        }
+        return model.card();
+    }
+
     private ModelCard card(TestedModel tested) {
         Path folder = tested.source().path();
         double minScore = ModelFolder.isModelFolder(folder)
-                ? ModelFolder.open(folder).card().detector().orElseThrow().minScore()
+                ? ModelFolder.open(folder)
+                        .card()
+                        .detector()
+                        .map(DetectorCard::minScore)
+                        .orElse(TestedModel.MIN_SCORE)
                 : TestedModel.MIN_SCORE;
         DetectorCard card = tested.card(minScore);
         if (tested.gives() == Gives.UNKNOWN && catalog.isEmpty() && !hasSam()) {
@@ -171,8 +201,11 @@ public final class PythonPinning {
     }
 
     private FlowCutConfig pinned(ModelCard model) {
-        DetectorCard card = model.detector().orElseThrow();
-        List<String> classes = card.takesWords() ? words() : usable(card.names());
+        DetectorCard card = model.detector()
+                .orElseThrow(() -> missingModel(detector.model(), "it is a trainer; name a model that it has trained"));
+        String weights = packaged.map(PackagedModel::weightsDigest).orElse("");
+        // A trained model is loaded with all its classes, whichever of them the job asks for.
+        List<String> classes = !weights.isEmpty() ? card.classes() : card.takesWords() ? words() : usable(card.names());
         if (classes.isEmpty()) {
             throw FlowCutException.config(
                     detector.model() + ": it has no CLASSES, so --classes must give the text prompts");
@@ -183,7 +216,8 @@ public final class PythonPinning {
                 card.masks(),
                 card.minScore(),
                 card.packages().orElse(""),
-                revision(model.sha256().orElseThrow()));
+                weights.isEmpty() ? revision(model.sha256().orElseThrow()) : "",
+                weights);
         DetectorConfig bound =
                 Settings.with(detector, Map.of("sha256", model.sha256().orElseThrow(), "python", Optional.of(python)));
         return config.with(Settings.with(config.pipeline(), Map.of("detector", bound)));

@@ -29,6 +29,10 @@ public final class SelfTrainSettings {
     public static void check(FlowCutConfig config) {
         config.training().checkSizes();
         PromptsConfig prompts = config.pipeline().prompts();
+        if (prompts.learn() && config.training().trainer().named()) {
+            throw FlowCutException.config(
+                    "trainer.model: cannot be combined with --learn-from, which trains FlowCut's scene model");
+        }
         if (config.training().rounds().sample() > 0 && (prompts.given() || prompts.learn())) {
             throw FlowCutException.config(
                     "rounds.sample: cannot be combined with prompts, since the sample would leave some of them out");
@@ -59,6 +63,9 @@ public final class SelfTrainSettings {
         defaults.put(
                 "rounds.mirroredCopy",
                 !config.pipeline().prompts().given() && config.assembly().copy().isEmpty());
+        if (config.training().trainer().named()) {
+            return defaults;
+        }
         NetworkConfig network = config.training().network();
         if (network.ofScene()) {
             defaults.put("training.validationSteps", config.training().loop().steps() / VALIDATIONS);

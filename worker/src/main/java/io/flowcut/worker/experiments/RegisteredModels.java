@@ -8,6 +8,9 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.TrackedFiles;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.method.ModelNames;
+import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.PythonSource;
+import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.training.experiments.ModelOrigin;
 import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.mlflow.Tracking;
@@ -68,7 +71,12 @@ public final class RegisteredModels {
                 training.registerAs().filter(any -> tracking.hasServer()).flatMap(name -> contest(name, storage)));
     }
 
-    private Optional<Contest> contest(String name, Storage storage) {
+    public Tracking tracking() {
+        return tracking;
+    }
+
+    /** The contest with the champion of a name, whose files are then in the store; empty where there is no champion. */
+    public Optional<Contest> contest(String name, Storage storage) {
         Optional<ModelVersion> champion;
         try {
             champion = tracking.impatient().champion(name);
@@ -150,6 +158,14 @@ public final class RegisteredModels {
         found.removeIf(file -> file.name().equals(ModelOrigin.VERSION_FILE));
         if (found.isEmpty()) {
             throw new FlowCutException(ErrorType.MISSING_MODEL, model.uri() + ": no files in " + model.files());
+        }
+        List<String> names =
+                found.stream().map(file -> file.in(Location.of(work.path()))).toList();
+        if (!names.contains(ModelDescription.FILE)
+                && (!names.contains(ModelFolder.CARD) || names.contains(PythonSource.MAIN))) {
+            throw FlowCutException.missingModel(
+                    model.uri(),
+                    "FlowCut has not registered this version, and loads no code or pickle from a registry; enter the model with flowcut models register");
         }
         return found;
     }

@@ -9,6 +9,7 @@ import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.activities.output.packed.PackedFolder;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.TrainerPinning;
 import io.flowcut.worker.experiments.AssemblyRun;
 import io.flowcut.worker.experiments.LabellingRun;
 import io.flowcut.worker.experiments.RegisteredModels;
@@ -179,8 +180,9 @@ final class RequestActivitiesImpl implements RequestActivities {
             new RunTracking(environment).artifactTrouble().ifPresent(log::warn);
             String name = asked.name().orElseGet(output::name);
             String dataset = new JobOutput(Places.requireShared(asked.dataset())).uri();
-            TrainingConfig config = ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
+            TrainingConfig given = ConfigLoader.ofRequest(asked.settings(), TrainingConfig.DEFAULT)
                     .training();
+            TrainingConfig config = TrainerPinning.pin(worker.with(given)).training();
             Opening<TrainingRequest> opening = new TrainingOpener(
                             name, dataset, output, asked.registerAs(), knowsAttributes())
                     .read(config, ConfigLoader.keysOfRequest(asked.settings()), registry(), storage);

@@ -11,6 +11,7 @@ import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
 import io.flowcut.activities.training.sampling.CollectionSample;
 import io.flowcut.worker.comparison.LabelComparison;
 import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.ModelPaths;
 import io.flowcut.worker.experiments.SelfTrainingRun;
 import io.flowcut.worker.jobs.inputs.Places;
 import io.flowcut.worker.jobs.inputs.Preparation;
@@ -113,7 +114,10 @@ record SelfTrainActivitiesImpl(RequestActivitiesImpl requests, StoredScans scans
             String name = stages.name() + (stages.learning().isPresent() ? "" : "-predicted");
             DatasetRequest videos = stages.learning().orElse(stages.labels()).request();
             return cleared(labelsInto(stages.folder(SelfTrainStage.PREDICT), name, stages, progress)
-                    .openAgain(videos, stages.prediction()));
+                    .openAgain(
+                            videos,
+                            ModelPaths.resolve(requests.worker().with(stages.prediction()), requests.storage())
+                                    .pipeline()));
         });
     }
 

@@ -88,8 +88,9 @@ public class StandardPipeline implements Pipeline {
     }
 
     /** What trains models and judges them. */
-    protected TrainingBackend trainingBackend(Storage storage, ModelsConfig config, Networks networks, Host host) {
-        return new StandardTraining(storage, config, networks, host, new Engines(config.threads()));
+    protected TrainingBackend trainingBackend(Storage storage, FlowCutConfig config, Networks networks, Host host) {
+        return new StandardTraining(
+                storage, config, networks, host, new Engines(config.models().threads()));
     }
 
     @Override
@@ -108,16 +109,17 @@ public class StandardPipeline implements Pipeline {
                 new RecentFrames(video -> WorkingFrames.open(video, storage, decoders), RECENT_FRAMES)::open;
         Host host = new Host(storage.artifacts(), storage.scratch(), new FrameRunner(workers), videos);
         ArtifactStore store = storage.artifacts();
-        TrainingBackend backend = trainingBackend(storage, models, networks, host);
+        TrainingBackend backend = trainingBackend(storage, config, networks, host);
         DatasetReader datasets = new DatasetReader(new LabelFiles(storage.files()));
+        TrainingTracker tracker = new TrainingTracker(tracking, datasets, backend, store, storage.files());
         List<Object> activities = List.of(
                 new ChunkActivitiesImpl(host, networks),
                 new VideoActivitiesImpl(new VideoProber(storage), host, networks),
                 new ClassActivitiesImpl(store, storage.files(), videos, encoders),
                 new DatasetActivitiesImpl(store, FrameNames.stored(store), storage.files()),
                 new AssemblyActivitiesImpl(storage),
-                new TrainingActivitiesImpl(store, backend, datasets, storage.files(), LegLength.STANDARD),
-                new TrackingActivitiesImpl(new TrainingTracker(tracking, datasets, backend, store, storage.files())));
+                new TrainingActivitiesImpl(store, backend, datasets, storage.files(), LegLength.STANDARD, tracker),
+                new TrackingActivitiesImpl(tracker));
         Consumer<PipelineConfig> check = run -> {
             Planner planner = Planner.of(run, networks);
             planner.checkModels(networks).forEach(StandardPipeline::log);

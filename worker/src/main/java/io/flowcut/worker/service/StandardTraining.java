@@ -4,18 +4,17 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.models.Architectures;
+import io.flowcut.activities.models.python.ModelNotHere;
+import io.flowcut.activities.models.python.PythonModels;
 import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Devices;
 import io.flowcut.activities.models.runtime.Engines;
-import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.trained.ClipSource;
-import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.Learner;
 import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.models.trained.TrainingVideos;
 import io.flowcut.activities.output.DatasetFolder;
-import io.flowcut.activities.output.Split;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.DatasetClips;
@@ -23,29 +22,32 @@ import io.flowcut.activities.training.rounds.LabelSelector;
 import io.flowcut.activities.training.rounds.ModelValidation;
 import io.flowcut.activities.training.rounds.NextLabels;
 import io.flowcut.activities.training.rounds.NextLabels.RoundDataset;
+import io.flowcut.activities.training.rounds.ScoredModel;
+import io.flowcut.activities.training.run.TrainerRunner;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.training.session.DjlTrainingSession;
 import io.flowcut.activities.training.session.TrainingSession;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.probe.VideoProber;
-import io.flowcut.worker.config.ModelsConfig;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.ModelPaths;
 import io.flowcut.workflows.config.NetworkConfig;
-import io.flowcut.workflows.config.PredictionConfig;
+import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.Contest;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.Validation;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Training as this program has it: assembled datasets, and the video mask model by DJL's PyTorch engine.
+ * Training as this program has it: assembled datasets, FlowCut's own models by DJL's PyTorch engine, and users' trainers in Python.
  *
- * @param models where weights to start from lie, and how many threads a network may use
+ * @param worker says where models are stored, and how this process runs them
  */
-record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, Host host, Engines engines)
+record StandardTraining(Storage storage, FlowCutConfig worker, Networks shipped, Host host, Engines engines)
         implements TrainingBackend {
     private static final String DEVICE_KEY = "training.device";
 
@@ -64,43 +66,59 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
     /** A worker that was told to use a GPU does not fall back to the CPU for a training either. */
     private String device(TrainingConfig config) {
         String asked = config.loop().device();
-        return asked.equals("auto") && models.device().startsWith("gpu") ? models.device() : asked;
+        return asked.equals("auto") && worker.models().device().startsWith("gpu")
+                ? worker.models().device()
+                : asked;
     }
 
     @Override
     public Optional<String> digestOfWeights(NetworkConfig network) {
         return Optional.of(network.weights())
                 .filter(weights -> !weights.isEmpty())
-                .map(weights ->
-                        Architectures.trainable(network).digestOfWeights(network, models.open(), storage.files()));
+                .map(weights -> Architectures.trainable(network)
+                        .digestOfWeights(network, worker.models().open(), storage.files()));
     }
 
     private ModelRuntime runtime(TrainingConfig config) {
-        return new ModelRuntime(models.open(), DEVICE_KEY, device(config), models.threads());
+        return new ModelRuntime(
+                worker.models().open(),
+                DEVICE_KEY,
+                device(config),
+                worker.models().threads());
+    }
+
+    @Override
+    public TrainerRunner trainers(TrainingConfig config) {
+        // The rest of the grace period is for the upload.
+        Duration lastSave = Duration.ofSeconds(worker.worker().gracePeriod())
+                .multipliedBy(2)
+                .dividedBy(3);
+        return new TrainerRunner(storage, python(config), lastSave);
+    }
+
+    private PythonModels python(TrainingConfig config) {
+        String device = config.loop().device();
+        return device.equals("auto") ? shipped.python() : shipped.python().on(device);
     }
 
     @Override
     public void recordVideos(Path model, String dataset, NetworkConfig network) {
         try (AssembledDataset data = AssembledDataset.open(dataset, storage)) {
-            List<String> digests = data.videos(Split.TRAIN).stream()
-                    .map(AssembledDataset.DatasetVideo::digest)
-                    .toList();
-            videosOf(network.weights()).plus(digests).write(model);
+            videosOf(network.weights()).plus(data.trainingDigests()).write(model);
         }
     }
 
     private TrainingVideos videosOf(String model) {
-        return TrainingVideos.of(model, models.open(), storage.files());
+        return TrainingVideos.of(model, worker.models().open(), storage.files());
     }
 
     @Override
     public Validation validate(Path model, String dataset, TrainingConfig config, Runnable alive) {
         try (ModelRuntime runtime = runtime(config);
-                Lease<InstanceModel> loaded =
-                        networks(runtime).trained().find(model.toString()).open();
                 AssembledDataset data = AssembledDataset.open(dataset, storage)) {
+            VideoPredictor predictor = predictor(model, runtime, config);
             return new ModelValidation(data, storage, videosOf(config.network().weights()), alive)
-                    .validate(loaded.model(), predictor(model, runtime));
+                    .validate(ScoredModel.of(predictor.config(), predictor.networks()), predictor);
         }
     }
 
@@ -108,13 +126,16 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
     public Contest compare(Path model, Contest contest, String dataset, TrainingConfig config, Runnable alive) {
         try (ModelRuntime runtime = runtime(config);
                 AssembledDataset data = AssembledDataset.open(dataset, storage)) {
-            TrainedModels trained = networks(runtime).trained();
+            Networks networks = networks(runtime, config);
             return new ModelValidation(data, storage, videosOf(config.network().weights()), alive)
                     .compare(
-                            trained.find(model.toString()),
-                            trained.find(contest.folder()),
+                            ScoredModel.of(labellingWith(model.toString()), networks),
+                            ScoredModel.of(labellingWith(contest.folder()), networks),
                             videosOf(contest.folder()),
                             contest);
+        } catch (ModelNotHere e) {
+            // No worker may have the champion's code any more, so waiting for another one could take for ever.
+            return contest.preventedBy("this worker cannot run the code of one of the two: " + e.getMessage());
         }
     }
 
@@ -123,7 +144,7 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
             Path model, TrainingData dataset, TrainingConfig config, String output, Runnable alive) {
         try (ModelRuntime runtime = runtime(config);
                 AssembledDataset data = AssembledDataset.open(dataset.uri(), storage)) {
-            LabelSelector selector = new LabelSelector(predictor(model, runtime), storage, config.rounds());
+            LabelSelector selector = new LabelSelector(predictor(model, runtime, config), storage, config.rounds());
             RoundDataset written = new DatasetFolder(storage.files(), Location.of(output))
                     .publish(draft -> new NextLabels(storage).write(data, selector, draft, alive));
             if (!written.written()) {
@@ -137,14 +158,17 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
         }
     }
 
-    private VideoPredictor predictor(Path model, ModelRuntime runtime) {
-        PredictionConfig defaults = PredictionConfig.DEFAULT;
-        PredictionConfig prediction = new PredictionConfig(model.toString(), defaults.batch(), defaults.minScore(), 0);
-        return new VideoPredictor(host, networks(runtime), new VideoProber(storage), prediction);
+    private VideoPredictor predictor(Path model, ModelRuntime runtime, TrainingConfig config) {
+        return new VideoPredictor(
+                host, networks(runtime, config), new VideoProber(storage), labellingWith(model.toString()));
+    }
+
+    private PipelineConfig labellingWith(String model) {
+        return ModelPaths.labellingWith(model, worker, storage);
     }
 
     /** The worker's networks, but trained models run on the device of the training. */
-    private Networks networks(ModelRuntime runtime) {
+    private Networks networks(ModelRuntime runtime, TrainingConfig config) {
         TrainedModels trained =
                 new TrainedModels(runtime, Architectures.TRAINABLE, shipped.objectness(), storage.files());
         return new Networks(
@@ -152,8 +176,8 @@ record StandardTraining(Storage storage, ModelsConfig models, Networks shipped, 
                 shipped.objectness(),
                 shipped.fusion(),
                 shipped.instances(),
-                shipped.davis(),
                 trained,
-                shipped.python());
+                python(config),
+                storage.files());
     }
 }

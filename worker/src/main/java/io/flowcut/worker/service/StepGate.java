@@ -11,11 +11,11 @@ import io.flowcut.activities.base.storage.HostFault;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.models.python.ModelNotHere;
 import io.flowcut.workflows.TaskQueues;
-import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.request.RequestActivities;
 import io.flowcut.workflows.tracking.TrackJobActivities;
+import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.upgrade.WrongWorker;
 import io.flowcut.workflows.video.ChunkRequest;
 import io.temporal.activity.ActivityExecutionContext;
@@ -174,8 +174,8 @@ final class StepGate extends WorkerInterceptorBase {
 
     private ApplicationFailure refuseWithoutModel(
             ActivityExecutionContext context, Object[] arguments, ModelNotHere lack) {
-        DetectorConfig detector = ((ChunkRequest) arguments[0]).config().detector();
-        if (isNews(detector.sha256())) {
+        String model = modelOf(arguments[0]);
+        if (isNews(model)) {
             LOG.warn(
                     "steps of job {} are left to other workers: {}",
                     context.getInfo().getWorkflowId(),
@@ -183,8 +183,28 @@ final class StepGate extends WorkerInterceptorBase {
         }
         return refuse(
                 context,
-                "waits for a worker with the model " + detector.name() + " (SHA-256 " + detector.sha256()
-                        + "); the worker " + process + " cannot run it: " + lack.getMessage());
+                "waits for a worker with " + model + "; the worker " + process + " cannot run it: "
+                        + lack.getMessage());
+    }
+
+    private static String modelOf(Object request) {
+        return switch (request) {
+            case ChunkRequest chunk ->
+                named(
+                        "model",
+                        chunk.config().detector().name(),
+                        chunk.config().detector().sha256());
+            case TrainingRequest training ->
+                named(
+                        "trainer",
+                        training.config().trainer().name(),
+                        training.config().trainer().sha256());
+            default -> "the job's trainer";
+        };
+    }
+
+    private static String named(String kind, String name, String digest) {
+        return "the " + kind + " " + name + " (SHA-256 " + digest + ")";
     }
 
     /** Empty where access has been denied so often that the step is to fail. */

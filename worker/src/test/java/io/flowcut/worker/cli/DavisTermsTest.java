@@ -3,12 +3,15 @@ package io.flowcut.worker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.models.layers.OnnxSignature;
+import io.flowcut.worker.service.ProgramProcess;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What comes from {@code features.model=davis} states its terms. */
+/** What the last release has made with {@code features.model=davis} keeps its terms, although that setting is gone. */
 @Tag("slow")
 class DavisTermsTest extends CommandTest {
     private static final String TERMS = "non-commercial (CC BY-NC 4.0)";
@@ -18,15 +21,19 @@ class DavisTermsTest extends CommandTest {
     }
 
     @Test
-    void theTermsFollowTheLabelsIntoDatasetsAndModels() throws IOException {
+    void theTermsFollowTheLabelsIntoDatasetsAndModels() throws IOException, InterruptedException {
         succeed("generate", "--clips=2", "--frames=12", "--objects=1", "--size=216x120", "--out", path("clips"));
         String first = path("clips/frames/seed1-00000");
         String second = path("clips/frames/seed1-00001");
 
-        succeed("label", first, "--out", path("out"));
-        assertThat(text("out/run.json") + text("out/annotations.json")).doesNotContain(TERMS, "flowcut-davis");
+        List<String> withDavis = List.of("label", first, "--out", path("out"), "--set=features.model=davis");
+        try (ProgramProcess release = ProgramProcess.released(folder, "release", Map.of(), withDavis)) {
+            assertThat(release.waitFor(300)).as(release::err).isZero();
+        }
+        assertThat(run(withDavis.toArray(String[]::new))).isNotZero();
+        assertThat(err.toString()).contains("features.model: davis has been removed", "remove the setting");
 
-        succeed("label", second, "--out", path("out"), "--append", "--set=features.model=davis");
+        succeed("label", second, "--out", path("out"), "--append");
         assertThat(err.toString() + out).contains(TERMS);
         assertThat(text("out/run.json")).contains(TERMS, "flowcut-davis-objectness", "flowcut-davis-fusion");
         assertThat(text("out/report.html")).contains(TERMS);

@@ -7,7 +7,7 @@ import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.video.Host;
 import io.flowcut.worker.FlowCut;
 import io.flowcut.worker.cli.Terminal;
-import io.flowcut.worker.config.ModelsConfig;
+import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.service.JavaCommand;
 import io.flowcut.worker.service.StandardPipeline;
 import java.io.IOException;
@@ -27,7 +27,7 @@ final class TrainingProgram {
         return new StandardPipeline(environment) {
             @Override
             protected TrainingBackend trainingBackend(
-                    Storage storage, ModelsConfig config, Networks networks, Host host) {
+                    Storage storage, FlowCutConfig config, Networks networks, Host host) {
                 return training.storing(storage.artifacts());
             }
         };

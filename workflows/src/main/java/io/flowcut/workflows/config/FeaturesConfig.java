@@ -10,7 +10,7 @@ import io.flowcut.workflows.upgrade.Strict;
 public record FeaturesConfig(
         @Setting(
                 value = "how instances are found: flowcut = from motion over a whole shot and objectness;"
-                        + " motion = from motion alone; davis = as flowcut, with networks for non-commercial use only;"
+                        + " motion = from motion alone;"
                         + " no-davis = another name for flowcut; or normalised cuts of each frame on the features of"
                         + " a network: shipped-dinov2, a name in the model cache, or a model's folder",
                 form = Settings.Form.MODEL)
@@ -34,7 +34,7 @@ public record FeaturesConfig(
     /** Objects are found by their motion alone. */
     public static final String MOTION = "motion";
 
-    /** As {@link #FLOWCUT}, with the objectness and fusion networks that were trained on DAVIS. Their terms are non-commercial. */
+    /** What stored outputs of 0.9.0 say if their networks were trained on DAVIS, whose terms are non-commercial. No new job may ask for it. */
     public static final String DAVIS = "davis";
 
     /** Another name for {@link #FLOWCUT}, from releases whose default networks were trained on DAVIS. */
@@ -53,11 +53,7 @@ public record FeaturesConfig(
 
     /** Whether a network describes tokens. */
     public boolean byNetwork() {
-        return !model.equals(MOTION) && !model.equals(FLOWCUT) && !usesDavis();
-    }
-
-    public boolean usesDavis() {
-        return model.equals(DAVIS);
+        return !model.equals(MOTION) && !model.equals(FLOWCUT) && !model.equals(DAVIS);
     }
 
     /** What outputs call the model, without the folder that it lies in. */

@@ -13,6 +13,7 @@ import java.util.List;
  * @param minScore the score that a track needs in one frame, unless the settings name another
  * @param packages the versions of Python and of the model's packages where it was tested
  * @param revision changes with the weights and the code that the model reads from outside its own files; empty until they first change
+ * @param weights for a model that a trainer made, the digest of the weights in the folder that {@code detector.model} names; else empty
  */
 public record PythonModel(
         List<String> classes,
@@ -20,15 +21,17 @@ public record PythonModel(
         boolean masks,
         double minScore,
         String packages,
-        @Added String revision)
+        @Added String revision,
+        @Added String weights)
         implements Strict {
     public PythonModel {
         classes = List.copyOf(classes);
         revision = revision == null ? "" : revision;
+        weights = weights == null ? "" : weights;
     }
 
-    /** The words that the model is loaded with; none if it has classes of its own. */
+    /** What the model is loaded with: its text prompts, or the classes that it was trained on; else nothing. */
     public List<String> words() {
-        return takesWords ? classes : List.of();
+        return takesWords || !weights.isEmpty() ? classes : List.of();
     }
 }

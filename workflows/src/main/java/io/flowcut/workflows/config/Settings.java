@@ -65,6 +65,7 @@ public final class Settings {
         SIZE_OR_EMPTY("|[1-9][0-9]{0,4}x[1-9][0-9]{0,4}", "a size such as 1280x720, or empty"),
         FIRST_FRAME("auto|0|1", "auto, 0 or 1"),
         LAYOUT("|files|packed", "files, packed, or empty"),
+        OBJECT_OR_EMPTY("|\\{[\\s\\S]*\\}", "a JSON object, or empty"),
         HEAD("|pretrained|random", "pretrained, random, or empty");
 
         private final String pattern;

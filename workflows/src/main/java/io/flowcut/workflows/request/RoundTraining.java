@@ -1,8 +1,11 @@
 package io.flowcut.workflows.request;
 
+import io.flowcut.workflows.ActivityStubs;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.HistoryBudget;
+import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.StagedWorkflow;
+import io.flowcut.workflows.TaskQueues;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.error.ErrorType;
@@ -10,10 +13,12 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrainedModel;
+import io.flowcut.workflows.training.TrainingActivities;
 import io.flowcut.workflows.training.TrainingActivities.LegRequest;
 import io.flowcut.workflows.training.TrainingActivities.LegResult;
 import io.flowcut.workflows.training.TrainingActivities.ValidationRequest;
 import io.flowcut.workflows.training.TrainingData;
+import io.flowcut.workflows.training.TrainingRequest;
 import io.flowcut.workflows.training.Validation;
 import io.temporal.failure.ActivityFailure;
 import io.temporal.failure.CanceledFailure;
@@ -24,6 +29,7 @@ import io.temporal.workflow.Workflow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /** The steps of one round: legs of training, validations between them, and what to do when the loss is not finite. */
@@ -40,10 +46,18 @@ final class RoundTraining {
     private final TrainingConfig config;
     private final TrainingData data;
     private final TrainingLoopConfig loop;
+    private final Supplier<TrainingRequest> soFar;
     private RoundState state;
     private Optional<CancellationScope> leg = Optional.empty();
 
-    RoundTraining(StagedWorkflow workflow, TrainingConfig config, TrainingData data, RoundState from) {
+    /** @param soFar gives the request that a user's trainer is run with */
+    RoundTraining(
+            StagedWorkflow workflow,
+            TrainingConfig config,
+            TrainingData data,
+            RoundState from,
+            Supplier<TrainingRequest> soFar) {
+        this.soFar = soFar;
         this.workflow = workflow;
         this.config = config;
         this.data = data;
@@ -57,6 +71,11 @@ final class RoundTraining {
 
     TrainingData data() {
         return data;
+    }
+
+    /** Takes a state that a failed trainer has left in the store. */
+    void advanceTo(RoundState stored) {
+        state = stored;
     }
 
     /** Ends the leg at work, which keeps a checkpoint; called when the workflow is paused. */
@@ -93,7 +112,7 @@ final class RoundTraining {
                 state.startedMillis(),
                 Workflow.currentTimeMillis(),
                 state.step(),
-                state.step() < loop.steps(),
+                !hasAllSteps(),
                 state.setbacks(),
                 model,
                 state.last(),
@@ -104,7 +123,12 @@ final class RoundTraining {
 
     private boolean done() {
         boolean stale = loop.patience() > 0 && state.stale() >= loop.patience();
-        return state.best().isPresent() && isJudged() && (state.step() >= loop.steps() || stale);
+        return state.best().isPresent() && isJudged() && (hasAllSteps() || stale);
+    }
+
+    /** A user's trainer decides that itself, and has a model only at its end. */
+    private boolean hasAllSteps() {
+        return config.trainer().named() || state.step() >= loop.steps();
     }
 
     /** Whether the model of the present step was validated, or kept without metrics where the dataset has no validation side. */
@@ -127,11 +151,9 @@ final class RoundTraining {
 
     /** A leg in a scope of its own; empty when it was cancelled before it did anything, for a pause. */
     private Optional<LegResult> runLeg() {
-        LegRequest request = new LegRequest(data, config, state, nextStop());
-        String summary = "Train round " + state.round() + " from step " + state.step() + " towards " + request.until();
+        Supplier<Promise<LegResult>> start = config.trainer().named() ? trainerStart() : this::startSteps;
         List<Promise<LegResult>> started = new ArrayList<>();
-        CancellationScope scope = Workflow.newCancellationScope(
-                () -> started.add(Async.function(TrainModelImpl.TRAINER.to(summary)::trainLeg, request)));
+        CancellationScope scope = Workflow.newCancellationScope(() -> started.add(start.get()));
         leg = Optional.of(scope);
         try {
             scope.run();
@@ -147,6 +169,22 @@ final class RoundTraining {
         } finally {
             leg = Optional.empty();
         }
+    }
+
+    private Promise<LegResult> startSteps() {
+        LegRequest request = new LegRequest(data, config, state, nextStop());
+        String summary = "Train round " + state.round() + " from step " + state.step() + " towards " + request.until();
+        return Async.function(TrainModelImpl.TRAINER.to(summary)::trainLeg, request);
+    }
+
+    /** A user's trainer is one activity, however long it takes, since starting its process again would cost time. */
+    private Supplier<Promise<LegResult>> trainerStart() {
+        TrainingRequest request = soFar.get();
+        workflow.awaitRunning();
+        TrainingActivities trainer = ActivityStubs.on(
+                        TaskQueues.TRAINING, TrainingActivities.class, /* heartbeatSeconds= */ 30)
+                .to("Run the trainer " + Markdown.code(config.trainer().name()) + " for round " + state.round());
+        return () -> Async.function(trainer::runTrainer, request);
     }
 
     private void setBack(String trouble) {

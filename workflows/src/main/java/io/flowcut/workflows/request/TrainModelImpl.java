@@ -17,6 +17,7 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.Contest;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.RoundState;
+import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrackingActivities;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.Tracked;
@@ -93,9 +94,22 @@ public final class TrainModelImpl extends StagedWorkflow implements RequestWorkf
         Stage stage = CancellationScope.current().isCancelRequested() ? Stage.KILLED : Stage.FAILED;
         String cause = FailureCause.of(failure).message();
         try {
-            Workflow.newDetachedCancellationScope(() -> trackEnd(stage, cause)).run();
+            Workflow.newDetachedCancellationScope(() -> {
+                        findTrainerState(training.orElseThrow());
+                        trackEnd(stage, cause);
+                    })
+                    .run();
         } catch (ActivityFailure e) {
             LOG.warn("MLflow was not told: {}", FailureCause.of(e).message());
+        }
+    }
+
+    /** A user's trainer that has failed has not returned its last checkpoint, which leads to its curves. */
+    private void findTrainerState(RoundTraining round) {
+        TrainingRequest request = begun.orElseThrow();
+        if (request.config().trainer().named()) {
+            round.advanceTo(cpu.to("Find the last checkpoint")
+                    .prepareRound(RoundRequest.of(request, round.data(), round.state())));
         }
     }
 
@@ -108,7 +122,7 @@ public final class TrainModelImpl extends StagedWorkflow implements RequestWorkf
         TrainingData data = state.data();
         RoundState round = state.round();
         while (true) {
-            RoundTraining rounds = new RoundTraining(this, config, data, round);
+            RoundTraining rounds = new RoundTraining(this, config, data, round, this::handOverTracking);
             training = Optional.of(rounds);
             track();
             if (!rounds.run(this::track)) {
@@ -147,7 +161,7 @@ public final class TrainModelImpl extends StagedWorkflow implements RequestWorkf
 
     private RoundState prepare(TrainingRequest request, TrainingData data, int number) {
         RoundState start = RoundState.start(number, Workflow.currentTimeMillis());
-        return cpu.to("Prepare round " + number).prepareRound(new RoundRequest(data, request.config(), start));
+        return cpu.to("Prepare round " + number).prepareRound(RoundRequest.of(request, data, start));
     }
 
     /** What was asked for, with how far it is now. */
@@ -157,6 +171,12 @@ public final class TrainModelImpl extends StagedWorkflow implements RequestWorkf
         RoundTraining round = training.orElseThrow();
         return request.resumingFrom(new TrainingState(
                 startedMillis(), from.begunMillis(), from.first(), round.data(), round.state(), finished));
+    }
+
+    /** The activity of a user's trainer updates MLflow itself. It waits for the workflow's update, since both would otherwise create the run. */
+    private TrainingRequest handOverTracking() {
+        tracked.get();
+        return soFar();
     }
 
     /** Brings MLflow up to date beside the training; while one call is under way the next is left out. */
@@ -240,7 +260,9 @@ public final class TrainModelImpl extends StagedWorkflow implements RequestWorkf
         if (now.rounds() > 1 && now.round() > 0) {
             facts.add("Self-training round: " + now.round() + " of at most " + now.rounds());
         }
-        now.report().ifPresent(step -> facts.add(String.format(Locale.ROOT, "Loss: %.3f", step.loss())));
+        now.report()
+                .filter(step -> step.loss() != StepReport.NO_LOSS)
+                .ifPresent(step -> facts.add(String.format(Locale.ROOT, "Loss: %.3f", step.loss())));
         Optional<Double> ap50 = now.best().map(best -> 100 * best.ap50());
         ap50.ifPresent(
                 best -> facts.add(String.format(Locale.ROOT, "Validation AP50 of the kept model: %.1f%%", best)));
@@ -255,7 +277,10 @@ public final class TrainModelImpl extends StagedWorkflow implements RequestWorkf
 
     @Override
     public TrainingProgress training() {
-        long steps = begun.map(request -> request.config().loop().steps()).orElse(0);
+        // Only a user's trainer knows how many steps it will take.
+        long steps = begun.filter(request -> !request.config().trainer().named())
+                .map(request -> request.config().loop().steps())
+                .orElse(0);
         int rounds = begun.map(request -> request.config().rounds().count()).orElse(0);
         Optional<RoundState> round = training.map(RoundTraining::state);
         long step = round.map(RoundState::step).orElse(0L);

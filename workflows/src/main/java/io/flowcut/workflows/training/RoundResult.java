@@ -34,7 +34,7 @@ public record RoundResult(
     /** What its steps and its last validation have left out, and what makes its metrics doubtful. */
     public List<String> warnings() {
         return Stream.concat(
-                        report.flatMap(StepReport::warning).stream(),
+                        report.stream().flatMap(step -> step.warnings().stream()),
                         last.stream().flatMap(validation -> validation.warnings().stream()))
                 .toList();
     }

@@ -55,7 +55,9 @@ public record RoundState(
     /** This state with the model of the present step. One without metrics takes the place of all before it. */
     public RoundState judged(ArtifactRef files, Optional<Validation> validation) {
         TrainedModel model = new TrainedModel(step, files, validation.filter(Validation::hasMetrics));
-        boolean better = model.validation().isEmpty() || model.betterThan(best);
+        // A trainer's model is kept before it is validated, and does not compete with itself.
+        boolean better = model.validation().isEmpty()
+                || model.betterThan(best.filter(kept -> !kept.files().sha256().equals(files.sha256())));
         int since = better ? 0 : stale + 1;
         Optional<Double> score = model.validation().flatMap(Validation::score);
         Optional<Double> before = last.flatMap(Validation::score);

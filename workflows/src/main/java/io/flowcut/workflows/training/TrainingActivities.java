@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
+import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +19,23 @@ public interface TrainingActivities {
      * A round to begin, or to go on with.
      *
      * @param start its state where the store knows of none
+     * @param output for a user's trainer, whose checkpoints belong to one output folder; else empty
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record RoundRequest(TrainingData data, TrainingConfig config, RoundState start) {}
+    record RoundRequest(
+            TrainingData data,
+            TrainingConfig config,
+            RoundState start,
+            @Added String output) {
+        public RoundRequest {
+            output = output == null ? "" : output;
+        }
+
+        public static RoundRequest of(TrainingRequest training, TrainingData data, RoundState start) {
+            TrainingConfig config = training.config();
+            return new RoundRequest(data, config, start, config.trainer().named() ? training.output() : "");
+        }
+    }
 
     /**
      * Steps to take.
@@ -87,6 +102,14 @@ public interface TrainingActivities {
      * after some minutes, and when it is cancelled; then as well with what it has.
      */
     LegResult trainLeg(LegRequest request);
+
+    /**
+     * Runs a user's trainer from its last checkpoint to its end, and keeps MLflow up to date meanwhile. Its heartbeats are those of {@link #trainLeg}.
+     * When it is cancelled, it returns the state that is stored, without a model.
+     *
+     * @param request {@link TrainingRequest#resumeFrom} names the round
+     */
+    LegResult runTrainer(TrainingRequest request);
 
     /** Metrics of a model; those of one that was judged before come from the store. */
     Validation validateModel(ValidationRequest request);

@@ -74,5 +74,9 @@ public record TrainingRequest(
         public TrainingState {
             finished = List.copyOf(finished);
         }
+
+        public TrainingState with(RoundState later) {
+            return new TrainingState(startedMillis, begunMillis, first, data, later, finished);
+        }
     }
 }

@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param classes the AP50 of each class that was validated; empty for a model without classes
  * @param leftOut a digest of the validation videos that were left out; empty where none was
  * @param warnings what was left out, and what makes the metrics doubtful
+ * @param ofBoxes whether the model gives no masks, so that the metrics compare boxes
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Validation(
@@ -35,7 +36,8 @@ public record Validation(
         @Added Optional<Double> score,
         @Added Map<String, Double> classes,
         @Added String leftOut,
-        @Added List<String> warnings) {
+        @Added List<String> warnings,
+        @Added boolean ofBoxes) {
 
     public Validation {
         score = score == null ? Optional.empty() : score;
@@ -54,7 +56,7 @@ public record Validation(
             Optional<ArtifactRef> samples,
             Optional<Double> score,
             Map<String, Double> classes) {
-        this(step, timeMillis, ap50, ap, segments, samples, score, classes, "", List.of());
+        this(step, timeMillis, ap50, ap, segments, samples, score, classes, "", List.of(), /* ofBoxes= */ false);
     }
 
     /** Without classes. */
@@ -77,12 +79,23 @@ public record Validation(
     /** This validation with a score on held-back tracks. */
     public Validation scored(double heldBack) {
         return new Validation(
-                step, timeMillis, ap50, ap, segments, samples, Optional.of(heldBack), classes, leftOut, warnings);
+                step,
+                timeMillis,
+                ap50,
+                ap,
+                segments,
+                samples,
+                Optional.of(heldBack),
+                classes,
+                leftOut,
+                warnings,
+                ofBoxes);
     }
 
     /** This validation for the model of a step, at a time. */
     public Validation at(long modelStep, long millis) {
-        return new Validation(modelStep, millis, ap50, ap, segments, samples, score, classes, leftOut, warnings);
+        return new Validation(
+                modelStep, millis, ap50, ap, segments, samples, score, classes, leftOut, warnings, ofBoxes);
     }
 
     /** False where nothing was left to validate on; the warnings then say why. */

@@ -120,6 +120,11 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
     }
 
     @Override
+    public LegResult runTrainer(TrainingRequest request) {
+        throw new UnsupportedOperationException("these activities run no trainers");
+    }
+
+    @Override
     public Validation validateModel(ValidationRequest request) {
         calls.add("validate " + request.step());
         double ap50 = figure.apply(request);
@@ -133,7 +138,8 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
                 score.apply(request),
                 Map.of(),
                 "",
-                warnings);
+                warnings,
+                false);
     }
 
     @Override

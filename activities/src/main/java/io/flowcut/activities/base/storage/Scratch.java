@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * files/ab/abcdef...   one file a key; its time of change is that of its last use
+ * folders/             see {@link ScratchFolder}
  * id                   names the folder
  * lock                 held by the process that makes room
  * </pre>
@@ -61,6 +62,11 @@ public final class Scratch implements RecordStore {
         this.listener = listener;
         id = readId();
         makeRoom("");
+        ScratchFolder.removeUnused(folders());
+    }
+
+    Path folders() {
+        return folder.resolve("folders");
     }
 
     /** One at a time, or two processes that open a new folder would each take an id of their own. */

@@ -22,10 +22,12 @@ import java.util.zip.ZipFile;
 public record Adapter(String file, String packages, double minScore) {
     private static final String TRANSFORMERS = "transformers torch torchvision pillow scipy timm";
 
-    /** Reads {@link #ULTRALYTICS_WEIGHTS}. */
-    public static final Adapter ULTRALYTICS = new Adapter("ultralytics_yolo.py", "ultralytics", 0.4);
+    /** Reads {@link #ULTRALYTICS_WEIGHTS}, or else the model that {@link #ULTRALYTICS_ARCHITECTURE} names. It also trains. */
+    public static final Adapter ULTRALYTICS = new Adapter("ultralytics_yolo.py", "ultralytics onnx", 0.4);
 
     public static final String ULTRALYTICS_WEIGHTS = "weights.pt";
+
+    public static final String ULTRALYTICS_ARCHITECTURE = "architecture.txt";
 
     /** The files that transformers reads beside config.json and the weights. None of them is code. */
     public static final List<String> PROCESSOR_FILES = List.of(

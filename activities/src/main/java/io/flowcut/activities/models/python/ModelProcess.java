@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,12 +26,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A Python process that runs {@code flowcut_host.py}, and the pipes to it. It ends with this process, however that ends. One thread may send while another one receives, and any thread may close it. */
+/** A Python process that runs {@code flowcut_host.py} or {@code flowcut_trainer.py}, and the pipes to it. It ends with this process, however that ends. One thread may send while another one receives, and any thread may close it. */
 final class ModelProcess implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ModelProcess.class);
 
     private static final String HOST = "flowcut_host.py";
-    private static final List<String> HOST_FILES = List.of(HOST, "flowcut_results.py");
+    private static final String TRAINER = "flowcut_trainer.py";
+    private static final List<String> HOST_FILES = List.of(HOST, TRAINER, "flowcut_results.py");
     private static final String GREETING = "flowcut-host";
 
     /** Java copies what it writes into a native buffer, and one of this size stays in the CPU's cache. */
@@ -39,6 +41,8 @@ final class ModelProcess implements AutoCloseable {
     /** How long the process gets to end, and its last words to arrive. */
     private static final Duration ENDING = Duration.ofSeconds(5);
 
+    private final PythonSource source;
+    private final boolean trains;
     private final Path file;
     private final Duration timeout;
     private final WorkFolder work;
@@ -50,10 +54,24 @@ final class ModelProcess implements AutoCloseable {
     private volatile boolean timedOut;
 
     /** @throws ModelNotHere when Python cannot be started */
-    ModelProcess(Interpreter python, PythonSource source) {
+    static ModelProcess ofDetector(Interpreter python, PythonSource source) {
+        return new ModelProcess(python, source, /* trains= */ false, WorkFolder.parent());
+    }
+
+    /**
+     * @param parent receives the trainer's working directory
+     * @throws ModelNotHere when Python cannot be started
+     */
+    static ModelProcess ofTrainer(Interpreter python, PythonSource source, Path parent) {
+        return new ModelProcess(python, source, /* trains= */ true, parent);
+    }
+
+    private ModelProcess(Interpreter python, PythonSource source, boolean trains, Path parent) {
+        this.source = source;
+        this.trains = trains;
         file = source.main();
         timeout = python.timeout();
-        work = new WorkFolder();
+        work = new WorkFolder(parent);
         try {
             folder = unpack(source);
             process = start(python);
@@ -86,9 +104,16 @@ final class ModelProcess implements AutoCloseable {
     private Process start(Interpreter python) {
         // With -B, nothing is written into the model's folder. With -u, the log gets each line at once.
         ProcessBuilder builder = new ProcessBuilder(
-                python.executable(), "-B", "-u", work.path().resolve(HOST).toString());
+                python.executable(),
+                "-B",
+                "-u",
+                work.path().resolve(trains ? TRAINER : HOST).toString());
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("FLOWCUT_PAYLOAD_KEYS"));
+        if (trains) {
+            // A library that logs to MLflow by itself then writes into its working directory, and opens no second run.
+            environment.keySet().removeIf(name -> name.startsWith("MLFLOW_"));
+        }
         if (python.threads() > 0) {
             environment.put("OMP_NUM_THREADS", Integer.toString(python.threads()));
         }
@@ -101,9 +126,11 @@ final class ModelProcess implements AutoCloseable {
         }
     }
 
-    /** The folder that has model.py for this process. */
-    Path folder() {
-        return folder;
+    /** Sends the first request, which names the model. */
+    void begin(Map<String, ?> further) {
+        Map<String, Object> request = new HashMap<>(further);
+        request.putAll(Map.of("folder", folder.toString(), "file", file.toString(), "oneFile", source.isOneFile()));
+        send(request, List.of());
     }
 
     /**
@@ -131,13 +158,20 @@ final class ModelProcess implements AutoCloseable {
     JsonNode receive(String doing) {
         Future<?> deadline = deadline();
         try {
+            return receiveWithoutTimeout(doing);
+        } finally {
+            deadline.cancel(false);
+        }
+    }
+
+    /** As {@link #receive}, for a trainer, which may be silent for hours. */
+    JsonNode receiveWithoutTimeout(String doing) {
+        try {
             awaitGreeting();
             return Json.COMPACT.readTree(nextLine());
         } catch (IOException e) {
             close();
             throw failure(doing, e);
-        } finally {
-            deadline.cancel(false);
         }
     }
 
@@ -213,6 +247,20 @@ final class ModelProcess implements AutoCloseable {
 
     /** The host then kills the model. {@link Process#destroy} would also close the pipes, which waits for a thread that is writing. */
     private void stop() {
+        if (trains) {
+            // SIGTERM would only ask a trainer to stop.
+            try {
+                process.getOutputStream().close();
+            } catch (IOException e) {
+                log.debug("{}: its process has ended", file, e);
+            }
+        } else {
+            terminate();
+        }
+    }
+
+    /** Sends SIGTERM, which the host passes on to a trainer. */
+    void terminate() {
         process.toHandle().destroy();
     }
 

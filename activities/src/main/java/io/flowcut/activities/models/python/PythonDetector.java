@@ -43,6 +43,7 @@ public final class PythonDetector implements Detector {
     private final PythonSource source;
     private final String digest;
     private final List<String> words;
+    private final Optional<Path> weights;
     private final BatchSize batch = new BatchSize("images", LARGEST_BATCH);
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
@@ -81,6 +82,16 @@ public final class PythonDetector implements Detector {
      * @param words for a model without classes of its own
      */
     public PythonDetector(Interpreter python, PythonSource source, String digest, List<String> words) {
+        this(python, source, digest, words, Optional.empty());
+    }
+
+    /**
+     * @param words for a model without CLASSES: its text prompts, or the classes that it was trained on
+     * @param weights the folder with what a trainer has written
+     */
+    public PythonDetector(
+            Interpreter python, PythonSource source, String digest, List<String> words, Optional<Path> weights) {
+        this.weights = weights;
         this.python = python;
         this.source = source;
         this.digest = digest;
@@ -115,7 +126,7 @@ public final class PythonDetector implements Detector {
 
     /** The same model in a process of its own. */
     PythonDetector another(List<String> otherWords) {
-        return new PythonDetector(python, source, digest, otherWords);
+        return new PythonDetector(python, source, digest, otherWords, weights);
     }
 
     /** Ends its process after the present batch, and holds back further batches during some work. So that work can load the model without a second copy on the GPU. */
@@ -139,6 +150,11 @@ public final class PythonDetector implements Detector {
     /** Loads it, and runs it on a generated image. */
     public Gives test() {
         RgbImage image = new Texture(640, 360).part(0, 0, 640, 360, /* blueFirst= */ false);
+        return test(image);
+    }
+
+    /** What its result for an image shows. */
+    public Gives test(RgbImage image) {
         JsonNode result = run(List.of(image), "on a test image").path(0);
         if (result.path("masks").asBoolean()) {
             return Gives.MASKS;
@@ -254,25 +270,17 @@ public final class PythonDetector implements Detector {
 
     private ModelProcess load() {
         unload();
-        String found = source.digest();
-        if (!found.equals(digest)) {
-            throw FlowCutException.missingModel(
-                    source.path(), "has changed: its SHA-256 is " + found + ", but the job needs " + digest);
-        }
+        source.requireDigest(digest);
         long start = System.nanoTime();
-        ModelProcess started = new ModelProcess(python, source);
+        ModelProcess started = ModelProcess.ofDetector(python, source);
         process = started;
         if (closed) {
             unload();
             throw new StepStoppedException(StepStoppedException.Reason.INTERRUPTED, source.path() + " is unloaded");
         }
-        Map<String, ?> request = Map.of(
-                "folder",
-                started.folder().toString(),
-                "file",
-                source.main().toString(),
-                "oneFile",
-                source.isOneFile(),
+        started.begin(Map.of(
+                "weights",
+                weights.map(Path::toString).orElse(""),
                 "floor",
                 FLOOR,
                 "device",
@@ -280,8 +288,7 @@ public final class PythonDetector implements Detector {
                 "mayUseCpu",
                 python.device().equals("auto"),
                 "words",
-                words);
-        started.send(request, List.of());
+                words));
         JsonNode answer = started.receive("while loading");
         if (answer.has("error")) {
             unload();
@@ -300,7 +307,7 @@ public final class PythonDetector implements Detector {
     }
 
     /** @param lasting the type unless the error says that memory or the device has failed */
-    private static FlowCutException failure(JsonNode answer, ErrorType lasting, String doing) {
+    static FlowCutException failure(JsonNode answer, ErrorType lasting, String doing) {
         String message = answer.path("error").asText();
         log.info("{} ({})", message, doing);
         return new FlowCutException(EngineFailures.passing(message).orElse(lasting), message);

@@ -7,8 +7,10 @@ import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.PythonSource;
 import io.flowcut.workflows.error.FlowCutException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -27,7 +29,13 @@ public record PythonModels(
     /** These belong to the process, since a command loads its model to test it before it has a runtime for its steps. */
     private static final SharedModels LOADED = new SharedModels(0, Duration.ofMinutes(30));
 
-    private record Key(Interpreter python, PythonSource source, String digest, String revision, List<String> words) {}
+    private record Key(
+            Interpreter python,
+            PythonSource source,
+            String digest,
+            String revision,
+            List<String> words,
+            Optional<Path> weights) {}
 
     public PythonModels(Interpreter python, ModelCache cache, Optional<TestedModel> named) {
         this(python, cache, named, Optional.empty());
@@ -38,6 +46,15 @@ public record PythonModels(
         ModelRevisions ofStore =
                 new ModelRevisions(storage.files(), storage.artifacts().location());
         return new PythonModels(python, cache, named, Optional.of(ofStore));
+    }
+
+    /** The same models on another device. */
+    public PythonModels on(String device) {
+        return new PythonModels(
+                new Interpreter(python.executable(), device, python.threads(), python.timeout()),
+                cache,
+                named,
+                revisions);
     }
 
     /**
@@ -53,7 +70,13 @@ public record PythonModels(
         boolean kept = false;
         try {
             TestedModel tested = TestedModel.of(source, digest, detector);
-            Key key = new Key(python, source, digest, revision, tested.loaded().takesWords() ? words : List.of());
+            Key key = new Key(
+                    python,
+                    source,
+                    digest,
+                    revision,
+                    tested.loaded().takesWords() ? words : List.of(),
+                    Optional.empty());
             try (Lease<PythonDetector> lease = LOADED.lease(key, () -> detector)) {
                 kept = lease.model().equals(detector);
             }
@@ -71,20 +94,34 @@ public record PythonModels(
      * @throws ModelNotHere when this process has no such model
      */
     public Lease<PythonDetector> open(String digest, String revision, List<String> words) {
-        PythonSource source = named.filter(model -> model.digest().equals(digest))
-                .map(TestedModel::source)
-                .or(() -> added(digest).map(ModelFolder::pythonSource))
-                .orElseThrow(
-                        () -> new ModelNotHere("no model in " + cache.root() + " has the job's detector.sha256", null));
-        Key key = new Key(python, source, digest, revision, words);
-        return LOADED.lease(key, () -> new PythonDetector(python, source, digest, words));
+        return open(digest, revision, words, Optional.empty());
     }
 
-    /** The model of the cache whose card has this digest. */
+    /** @param weights the folder with what the trainer of this digest has written */
+    public Lease<PythonDetector> open(String digest, String revision, List<String> words, Optional<Path> weights) {
+        PythonSource source = code(digest, "detector.sha256");
+        Key key = new Key(python, source, digest, revision, words, weights);
+        return LOADED.lease(key, () -> new PythonDetector(python, source, digest, words, weights));
+    }
+
+    /**
+     * The files of a digest.
+     *
+     * @param setting the one that has the digest
+     * @throws ModelNotHere when this process has no such files
+     */
+    public PythonSource code(String digest, String setting) {
+        return named.filter(model -> model.digest().equals(digest))
+                .map(TestedModel::source)
+                .or(() -> added(digest).map(ModelFolder::pythonSource))
+                .orElseThrow(() -> new ModelNotHere("no model in " + cache.root() + " has the job's " + setting, null));
+    }
+
+    /** The model of the cache whose card has this digest. A card that describes a detector comes before a trainer's. */
     public Optional<ModelFolder> added(String digest) {
         return added().stream()
                 .filter(model -> model.card().sha256().equals(Optional.of(digest)))
-                .findFirst();
+                .min(Comparator.comparing(model -> model.card().detector().isEmpty()));
     }
 
     /** Those of the cache. */

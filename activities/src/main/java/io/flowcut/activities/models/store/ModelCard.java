@@ -78,7 +78,8 @@ public record ModelCard(
         checkArgument(kind != Kind.FEATURES || (patch > 0 && dimension > 0), "patch and dimension must be at least 1");
         boolean described = (kind == Kind.DETECTOR) == detector.isPresent();
         checkArgument(described, "detector: a card has this key if its kind is detector, and only then");
-        boolean inPython = detector.flatMap(DetectorCard::packages).isPresent();
+        boolean inPython =
+                kind == Kind.TRAINER || detector.flatMap(DetectorCard::packages).isPresent();
         checkArgument(
                 inPython == file.equals(PythonSource.MAIN),
                 "detector.packages: a card has this key if its file is model.py, and only then");
@@ -101,10 +102,18 @@ public record ModelCard(
 
     /** The card of a detector in Python, which gets the images as they are. */
     public static ModelCard inPython(String name, Origin origin, String sha256, DetectorCard detector) {
+        return inPython(name, origin, sha256, Optional.of(detector));
+    }
+
+    public static ModelCard ofTrainer(String name, Origin origin, String sha256) {
+        return inPython(name, origin, sha256, Optional.empty());
+    }
+
+    private static ModelCard inPython(String name, Origin origin, String sha256, Optional<DetectorCard> detector) {
         Input unchanged = new Input(List.of(0.0, 0.0, 0.0), List.of(1.0, 1.0, 1.0), 1, Optional.empty());
         return new ModelCard(
                 name,
-                Kind.DETECTOR,
+                detector.isPresent() ? Kind.DETECTOR : Kind.TRAINER,
                 origin,
                 PythonSource.MAIN,
                 Optional.of(sha256),
@@ -115,7 +124,7 @@ public record ModelCard(
                 0,
                 false,
                 List.of(),
-                Optional.of(detector));
+                detector);
     }
 
     /**
@@ -196,6 +205,8 @@ public record ModelCard(
         CLASSES,
         /** An image in; its objects out, each with a class, a score, and a box or a mask. */
         DETECTOR,
+        /** A file in Python that trains a detector, and is not known to detect anything by itself. */
+        TRAINER,
         /** Weights that a training starts from. They are not run as they are. */
         TRAINING,
         /** The cues of a frame (1, 16, H, W) in, its foreground (1, 1, H, W) out. Only the shipped one is used. */

@@ -72,6 +72,14 @@ public record PythonSource(Path path) {
         }
     }
 
+    /** @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when the files have another digest than a job needs */
+    public void requireDigest(String digest) {
+        String found = digest();
+        if (!found.equals(digest)) {
+            throw missingModel(path, "has changed: its SHA-256 is " + found + ", but the job needs " + digest);
+        }
+    }
+
     /** The files by the names that they have in a model's folder. */
     public SortedMap<String, Path> files() {
         if (!DiskFiles.FAST.isFile(Location.of(main()))) {

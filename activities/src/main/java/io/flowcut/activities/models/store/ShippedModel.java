@@ -3,7 +3,6 @@ package io.flowcut.activities.models.store;
 import static io.flowcut.workflows.error.FlowCutException.missingModel;
 
 import io.flowcut.activities.base.storage.Sha256;
-import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;
 import java.io.IOException;
@@ -20,10 +19,8 @@ public final class ShippedModel {
     public static final ShippedModel FUSION = new ShippedModel("fusion");
     public static final ShippedModel INSTANCES = new ShippedModel("instances");
 
-    /** The default networks up to FlowCut 0.8, for {@link FeaturesConfig#DAVIS}. */
+    /** The default network up to FlowCut 0.8. The {@code tiny} models of those releases refer to it, and nothing else runs it. */
     public static final ShippedModel DAVIS_OBJECTNESS = new ShippedModel("davis/objectness");
-
-    public static final ShippedModel DAVIS_FUSION = new ShippedModel("davis/fusion");
 
     /** Those of the default method. */
     public static final List<ShippedModel> ALL = List.of(OBJECTNESS, FUSION, INSTANCES);
@@ -34,14 +31,6 @@ public final class ShippedModel {
     private ShippedModel(String name) {
         folder = "/model/" + name + "/";
         card = ModelCard.read(read(ModelFolder.CARD), folder + ModelFolder.CARD);
-    }
-
-    public static ShippedModel objectness(FeaturesConfig features) {
-        return features.usesDavis() ? DAVIS_OBJECTNESS : OBJECTNESS;
-    }
-
-    public static ShippedModel fusion(FeaturesConfig features) {
-        return features.usesDavis() ? DAVIS_FUSION : FUSION;
     }
 
     public ModelCard card() {

@@ -7,6 +7,7 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.models.store.PackagedModel;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.TreeSet;
 /**
  * The videos that a model and its parents learned from. Its folder keeps them, so that they follow it into the registry, and outlive its dataset.
  *
- * @param complete false where the model, or one of its parents, was trained by a release that kept no such record
+ * @param complete false where the model, or one of its parents, was trained elsewhere, or by a release that kept no such record
  * @param sha256 the digests of the videos, without their names
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -36,7 +37,8 @@ public record TrainingVideos(
      * @throws FlowCutException of type BadInput when the record is damaged
      */
     public static TrainingVideos of(String model, ModelCache cache, FileSystem files) {
-        if (!EarlierModel.exists(model, cache, files)) {
+        if (!EarlierModel.exists(model, cache, files)
+                && PackagedModel.at(model, files).isEmpty()) {
             return NONE;
         }
         Location file = EarlierModel.place(model, cache).resolve(FILE);

@@ -14,10 +14,8 @@ import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.solo.InstanceNetwork;
 import io.flowcut.activities.models.store.ModelCard;
-import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.models.trained.Trainable;
 import io.flowcut.activities.models.trained.TrainedModels;
-import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import java.util.List;
 import java.util.Optional;
@@ -28,11 +26,10 @@ public record Networks(
         ObjectnessNetwork objectness,
         FusionNetwork fusion,
         InstanceNetwork instances,
-        Davis davis,
+
         TrainedModels trained,
-        PythonModels python) {
-    /** The networks of {@link FeaturesConfig#DAVIS}. */
-    public record Davis(ObjectnessNetwork objectness, FusionNetwork fusion) {}
+        PythonModels python,
+        FileSystem files) {
 
     /** @param files where trained models may lie */
     public static Networks of(ModelRuntime runtime, List<Trainable> architectures, FileSystem files) {
@@ -50,21 +47,11 @@ public record Networks(
         return new Networks(
                 runtime,
                 objectness,
-                new FusionNetwork(runtime, ShippedModel.FUSION),
+                new FusionNetwork(runtime),
                 new InstanceNetwork(runtime, objectness),
-                new Davis(
-                        new ObjectnessNetwork(runtime, ShippedModel.DAVIS_OBJECTNESS),
-                        new FusionNetwork(runtime, ShippedModel.DAVIS_FUSION)),
                 new TrainedModels(runtime, architectures, objectness, files),
-                python);
-    }
-
-    public ObjectnessNetwork objectness(FeaturesConfig features) {
-        return features.usesDavis() ? davis.objectness() : objectness;
-    }
-
-    public FusionNetwork fusion(FeaturesConfig features) {
-        return features.usesDavis() ? davis.fusion() : fusion;
+                python,
+                files);
     }
 
     /** Checks that a model of the cache is whole and has a device, and says for the log what will run where. */

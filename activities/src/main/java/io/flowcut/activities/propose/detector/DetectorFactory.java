@@ -5,6 +5,7 @@ import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.method.Remedies;
 import io.flowcut.activities.method.Remedy;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.PackagedModel;
 import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
@@ -32,10 +33,16 @@ public record DetectorFactory() implements Proposer.Factory {
     @Override
     public String label(PipelineConfig config) {
         DetectorConfig detector = config.detector();
+        // Every training run names its folder alike.
+        boolean isTrained = detector.model().endsWith("/model");
         String version = detector.python()
                 .map(python -> " (SHA-256 " + detector.sha256() + "; " + python.packages() + ")")
                 .orElse("");
-        return name() + " " + ModelNames.registered(detector.model()).orElseGet(detector::name) + version;
+        return name() + " "
+                + (isTrained
+                        ? ModelNames.of(detector.model())
+                        : ModelNames.registered(detector.model()).orElseGet(detector::name))
+                + version;
     }
 
     @Override
@@ -86,6 +93,9 @@ public record DetectorFactory() implements Proposer.Factory {
         String name = config.detector().model();
         if (config.detector().python().isPresent()) {
             // It was tested when the job was opened, and another worker may be the one that has it.
+            return Optional.of(label(config));
+        }
+        if (PackagedModel.at(name, networks.files()).isPresent()) {
             return Optional.of(label(config));
         }
         TrainedModels trained = networks.trained();

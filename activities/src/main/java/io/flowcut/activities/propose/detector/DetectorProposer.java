@@ -14,6 +14,7 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.propose.api.DetectStep;
+import io.flowcut.activities.propose.api.DetectorModel;
 import io.flowcut.activities.propose.api.Networks;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Stage;
@@ -168,7 +169,7 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
         StepKey detections = detections(keys, frames);
         List<Detector> opened = new ArrayList<>();
         Supplier<FrameSource> open = () -> {
-            opened.add(model.open().get());
+            opened.add(model.open().apply(host.scratch()));
             return host.videos().apply(keys.video());
         };
         Function<FrameSource, DetectStep> step = source -> {

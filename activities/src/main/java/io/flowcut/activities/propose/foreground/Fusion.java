@@ -3,7 +3,6 @@ package io.flowcut.activities.propose.foreground;
 import com.google.common.primitives.Floats;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.models.fusion.FusionNetwork;
-import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.objects.BinaryMask;
 import java.util.Arrays;
 import java.util.stream.IntStream;
@@ -46,16 +45,10 @@ public record Fusion(FusionNetwork network) {
         float[] objects = network.process(cues.of(frame), shot.width(), shot.height());
         float[] found = shot.objects()[frame];
         float[] speed = cues.speed(frame);
-        // The networks from DAVIS need no corrections.
-        boolean corrected = network.model().equals(ShippedModel.FUSION);
-        if (corrected) {
-            raiseWhereUnsure(objects, found);
-        }
+        raiseWhereUnsure(objects, found);
         for (int i = 0; i < objects.length; i++) {
             float still = Math.min(1, (MOVING - speed[i]) / (MOVING - STILL));
-            objects[i] = corrected
-                    ? Math.max(combined(objects[i], found[i]), Math.min(still, found[i] - MARGIN))
-                    : Math.max(objects[i], Math.min(still, found[i]));
+            objects[i] = Math.max(combined(objects[i], found[i]), Math.min(still, found[i] - MARGIN));
         }
         byte[] inside = BinaryMask.likely(objects, shot.width(), shot.height()).pixels();
         int[] regions = PlaneFilter.regions(inside, shot.width(), shot.height());

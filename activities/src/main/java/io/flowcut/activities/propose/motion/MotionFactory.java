@@ -55,8 +55,7 @@ public record MotionFactory() implements Proposer.Factory {
 
     @Override
     public Proposer create(PipelineConfig config, Networks networks) {
-        return new MotionProposer(
-                config, networks.fusion(config.features()), CrfSegmenter.of(config, CrfSegmenter.Grid.FINE));
+        return new MotionProposer(config, networks.fusion(), CrfSegmenter.of(config, CrfSegmenter.Grid.FINE));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.models.fusion.FusionNetwork;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Proposer.Needs;
@@ -52,7 +53,8 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
     /** The objects of a chunk depend on the whole video. */
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
-        String network = config.method().usesObjectness() ? fusion.model().use().sha256() : "";
+        String network =
+                config.method().usesObjectness() ? ShippedModel.FUSION.use().sha256() : "";
         return StepKey.of(Shots.STEP, VERSION)
                 .input(keys.tokens(keys.wholeVideo()).hex())
                 .input(network)

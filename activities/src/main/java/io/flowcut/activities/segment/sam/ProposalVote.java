@@ -60,10 +60,8 @@ final class ProposalVote {
     ProposalVote(Rle prompt, Rle foreground, List<List<Proposal>> forPoints, List<List<Proposal>> forBoxes) {
         promptArea = prompt.area();
         this.foreground = foreground;
-        forPoints.forEach(proposals -> add(proposals, _ -> 1.0 / forPoints.size()));
-        List<List<Rle>> masks = forPoints.stream()
-                .map(proposals -> proposals.stream().map(one -> one.above(0)).toList())
-                .toList();
+        List<List<Rle>> masks = new ArrayList<>();
+        forPoints.forEach(proposals -> masks.add(add(proposals, _ -> 1.0 / forPoints.size())));
         double agreement = ballots.stream()
                 .mapToDouble(ballot -> support(ballot.mask()))
                 .max()
@@ -96,12 +94,14 @@ final class ProposalVote {
         return Math.min(1, share / CONFIRMING_SHARE);
     }
 
-    /** Counts the proposals for one prompt, by SAM's predicted IoU, their stability, their size and their share of foreground. */
-    private void add(List<Proposal> proposals, ToDoubleFunction<Rle> votes) {
+    /** Counts the proposals for one prompt, by SAM's predicted IoU, their stability, their size and their share of foreground. Returns their masks. */
+    private List<Rle> add(List<Proposal> proposals, ToDoubleFunction<Rle> votes) {
+        List<Rle> masks = new ArrayList<>();
         long largest =
                 proposals.stream().mapToLong(one -> one.countAbove(0)).max().orElse(0);
         for (Proposal proposal : proposals) {
             Rle mask = proposal.above(0);
+            masks.add(mask);
             double area = (double) Math.max(1, mask.area());
             double quality = quality(proposal);
             double weight = votes.applyAsDouble(mask)
@@ -114,6 +114,7 @@ final class ProposalVote {
                 ballots.add(new Ballot(proposal, mask, quality, weight));
             }
         }
+        return masks;
     }
 
     /** The votes for a mask; about 1 when all prompts agree on it and SAM is sure. */

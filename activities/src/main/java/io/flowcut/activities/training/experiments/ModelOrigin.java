@@ -3,6 +3,7 @@ package io.flowcut.activities.training.experiments;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.models.store.PackagedModel;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.mlflow.ModelVersion;
 import io.flowcut.mlflow.TrackingEvent;
@@ -50,7 +51,9 @@ public final class ModelOrigin {
     }
 
     static Optional<String> terms(FileSystem files, Location model) {
-        return ModelDescription.find(model, files).map(ModelDescription::terms);
+        return ModelDescription.find(model, files)
+                .map(ModelDescription::terms)
+                .or(() -> PackagedModel.at(model.toString(), files).flatMap(PackagedModel::terms));
     }
 
     private static Optional<ModelVersion> versionIn(FileSystem files, Location folder) {

@@ -1,7 +1,9 @@
 package io.flowcut.activities.training.experiments;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.training.run.Curve;
@@ -15,15 +17,18 @@ import io.flowcut.mlflow.TrackingEvent.RunEnded;
 import io.flowcut.mlflow.TrackingEvent.RunStarted;
 import io.flowcut.mlflow.TrackingEvent.RunsLinked;
 import io.flowcut.mlflow.TrackingEvent.Status;
+import io.flowcut.mlflow.TrackingEvent.TagsSet;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.WorkflowIds;
 import io.flowcut.workflows.config.Settings.Section;
+import io.flowcut.workflows.config.TrainerConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.training.Contest;
 import io.flowcut.workflows.training.ContestScores;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.RoundState;
+import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrackingActivities.Stage;
 import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
 import io.flowcut.workflows.training.TrainedModel;
@@ -32,6 +37,7 @@ import io.flowcut.workflows.training.TrainingRequest.TrainingState;
 import io.flowcut.workflows.training.Validation;
 import io.flowcut.workflows.upgrade.AddedFields;
 import java.lang.reflect.RecordComponent;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -45,7 +51,7 @@ import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
 
 /**
- * What MLflow is to know of a training as far as it is: one run, and in it a nested run for each round. It follows from the
+ * What MLflow is to know of a training as far as it is: one run, and in it a nested run for each round. The only round of a user's trainer needs none. It follows from the
  * request and the store alone, so that it may be told again and again.
  *
  * @param parent key of the run that the training is nested in
@@ -162,6 +168,17 @@ record TrainingEvents(
                 params.put(name + "." + key.getName(), String.valueOf(AddedFields.value(key, section)));
             }
         }
+        TrainerConfig trainer = config.trainer();
+        // The settings of FlowCut's own models say nothing about a user's trainer.
+        params.keySet()
+                .removeIf(key -> trainer.named()
+                        ? !key.matches("trainer[.](model|sha256)|rounds[.].*|training[.]device")
+                        : key.startsWith("trainer."));
+        if (!trainer.params().isEmpty()) {
+            Json.own(trainer.params().getBytes(StandardCharsets.UTF_8), JsonNode.class)
+                    .forEachEntry((name, value) -> params.put(
+                            "trainer.params." + name, value.isTextual() ? value.asText() : value.toString()));
+        }
         return params;
     }
 
@@ -169,24 +186,22 @@ record TrainingEvents(
     void append(OutputOutbox outbox, FileSystem files) {
         outbox.start(key(), started());
         outbox.append(key(), dataset(state().first()));
-        for (RoundResult round : state().finished()) {
-            String key = appendRound(outbox, round.round(), round.data(), round.startedMillis());
-            outbox.append(key, curve(Optional.of(round.curve()), round.last()));
-            outbox.append(key, new RunEnded(Status.FINISHED, round.endedMillis()));
+        TrainingConfig config = request.training().config();
+        RoundState now = state().round();
+        now.report()
+                .flatMap(StepReport::trainer)
+                .ifPresent(own -> outbox.append(key(), new TagsSet(Map.of("flowcut.packages", own.packages()))));
+        List<String> atWork = new ArrayList<>();
+        if (config.trainer().named() && config.rounds().count() == 1) {
+            outbox.append(key(), curve(now.checkpoint(), now.last()));
+        } else {
+            appendRounds(outbox).ifPresent(atWork::add);
         }
-        outbox.append(key(), new MetricsLogged(metrics()));
-        outbox.append(key(), new MetricsLogged(curvesOfAllRounds()));
         request.training()
                 .contest()
                 .flatMap(Contest::scores)
                 .ifPresent(scores -> outbox.append(key(), metrics(scores)));
-        List<String> atWork = new ArrayList<>();
-        RoundState now = state().round();
-        if (now.round() > state().finished().size()) {
-            String key = appendRound(outbox, now.round(), state().data(), now.startedMillis());
-            outbox.append(key, curve(now.checkpoint(), now.last()));
-            atWork.add(key);
-        }
+
         atWork.add(key());
         if (request.stage() == Stage.FAILED || request.stage() == Stage.KILLED) {
             RunEnded end = new RunEnded(Status.valueOf(request.stage().name()), System.currentTimeMillis());
@@ -201,6 +216,24 @@ record TrainingEvents(
                 .ifPresent(assembly -> outbox.append(key(), new RunsLinked("dataset", List.of(assembly))));
         ModelOrigin.events(files, request.training().config().network().weights())
                 .forEach(event -> outbox.append(key(), event));
+    }
+
+    /** Adds a nested run for each round, and returns the key of the one that has not finished. */
+    private Optional<String> appendRounds(OutputOutbox outbox) {
+        for (RoundResult round : state().finished()) {
+            String key = appendRound(outbox, round.round(), round.data(), round.startedMillis());
+            outbox.append(key, curve(Optional.of(round.curve()), round.last()));
+            outbox.append(key, new RunEnded(Status.FINISHED, round.endedMillis()));
+        }
+        outbox.append(key(), new MetricsLogged(metrics()));
+        outbox.append(key(), new MetricsLogged(curvesOfAllRounds()));
+        RoundState now = state().round();
+        if (now.round() <= state().finished().size()) {
+            return Optional.empty();
+        }
+        String key = appendRound(outbox, now.round(), state().data(), now.startedMillis());
+        outbox.append(key, curve(now.checkpoint(), now.last()));
+        return Optional.of(key);
     }
 
     /** Returns the key of the round's run. */
@@ -273,7 +306,7 @@ record TrainingEvents(
     }
 
     /** Their step is the champion's version, so a training that is run again can add its contest with a later champion. */
-    private static MetricsLogged metrics(ContestScores scores) {
+    static MetricsLogged metrics(ContestScores scores) {
         long now = System.currentTimeMillis();
         long step = Long.parseLong(scores.championVersion());
         return new MetricsLogged(List.of(
@@ -281,7 +314,7 @@ record TrainingEvents(
                 new MetricPoint("contest/championAP", scores.championAp(), now, step)));
     }
 
-    private static ContestTags tags(Contest contest) {
+    static ContestTags tags(Contest contest) {
         return new ContestTags(
                 contest.version(),
                 contest.createdMillis(),
@@ -291,7 +324,9 @@ record TrainingEvents(
 
     /** Versions with the same one were validated on the same segments. */
     private String validatedOn() {
-        String all = state().first().validationDigest();
+        boolean ofBoxes =
+                best().model().validation().filter(Validation::ofBoxes).isPresent();
+        String all = state().first().validationDigest() + (ofBoxes ? "-boxes" : "");
         return best().model()
                 .validation()
                 .map(Validation::leftOut)

@@ -61,7 +61,7 @@ public record TrainingTracker(
             Optional<String> parent = ended ? Optional.empty() : appendSelfTraining(outbox, output);
             TrainingEvents events =
                     new TrainingEvents(request, tracking.experiment(), parent, workflow, target, store, columns);
-            if (finished) {
+            if (finished && !training.config().trainer().named()) {
                 alive.run();
                 writeMlflowModel(training, state, events.best());
             }

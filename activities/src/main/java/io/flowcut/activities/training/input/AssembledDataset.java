@@ -16,6 +16,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.Split;
 import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
@@ -180,6 +181,11 @@ public final class AssembledDataset implements AutoCloseable {
         return videos.values().stream()
                 .filter(video -> video.split().equals(side))
                 .toList();
+    }
+
+    /** The digests of the videos that a model learns from. */
+    public List<String> trainingDigests() {
+        return videos(Split.TRAIN).stream().map(DatasetVideo::digest).toList();
     }
 
     /** @throws FlowCutException of type BadInput when there are no segments to train on */

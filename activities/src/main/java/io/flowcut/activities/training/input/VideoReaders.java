@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes frames of a dataset's videos for many threads. Each borrows a reader of its own, and the last ones stay open. Thread-safe. */
-final class VideoReaders implements AutoCloseable {
+public final class VideoReaders implements AutoCloseable {
     private static final int VERSION = 1;
     private static final int IDLE_READERS = 8;
 
@@ -56,11 +56,11 @@ final class VideoReaders implements AutoCloseable {
 
     private boolean closed;
 
-    VideoReaders(Storage storage) {
+    public VideoReaders(Storage storage) {
         videos = new LabelledVideos(storage);
     }
 
-    RgbImage read(DatasetVideo video, int frame) {
+    public RgbImage read(DatasetVideo video, int frame) {
         if (videos.isImage(video)) {
             return withRoom(video, () -> videos.frames(video).read(frame));
         }

@@ -4,9 +4,6 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.label.VideoPredictor;
-import io.flowcut.activities.models.runtime.Lease;
-import io.flowcut.activities.models.trained.InstanceModel;
-import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.models.trained.TrainingVideos;
 import io.flowcut.activities.output.Split;
 import io.flowcut.activities.training.input.AssembledDataset;
@@ -38,13 +35,13 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
      *
      * @param predictor labels videos with the same model
      */
-    public Validation validate(InstanceModel model, VideoPredictor predictor) {
+    public Validation validate(ScoredModel model, VideoPredictor predictor) {
         ValidationSamples samples = samples();
         ValidationVideos videos = new ValidationVideos(dataset, storage, parent);
         Optional<Validation> heldBack = dataset.heldBackWindows() == 0
                 ? Optional.empty()
                 : Optional.of(new HeldBackValidation(dataset, predictor, storage)
-                        .process(model.summary().classes(), samples, frames -> alive.run()));
+                        .process(model.classes(), samples, frames -> alive.run()));
         Validation metrics =
                 heldBack.filter(any -> !dataset.hasValidationVideos()).orElseGet(() -> score(model, videos, samples));
         if (!metrics.hasMetrics()) {
@@ -62,7 +59,8 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
                 heldBack.flatMap(Validation::score),
                 metrics.classes(),
                 videos.leftOut().isEmpty() ? "" : Sha256.of(Json.text(videos.leftOut())),
-                warnings(videos, metrics));
+                warnings(videos, metrics),
+                /* ofBoxes= */ !model.masks() && metrics.segments() > 0);
     }
 
     private List<String> warnings(ValidationVideos videos, Validation metrics) {
@@ -95,21 +93,23 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
     }
 
     /**
-     * Scores a new model and the champion on the same segments.
+     * Scores a new model and the champion on the same segments. Against a champion without masks, only the boxes count.
      *
      * @param ofChampion what the champion has learned from
      */
-    public Contest compare(
-            TrainedModels.Resolved model, TrainedModels.Resolved champion, TrainingVideos ofChampion, Contest contest) {
-        if (model.summary().digest().equals(champion.summary().digest())) {
+    public Contest compare(ScoredModel model, ScoredModel champion, TrainingVideos ofChampion, Contest contest) {
+        if (model.identity().equals(champion.identity())) {
             return contest.preventedBy("the two are the same model");
         }
-        List<String> lost = new ArrayList<>(champion.summary().classes());
-        lost.removeIf(name ->
-                name.equals(ClassNames.NONE) || model.summary().classes().contains(name));
+        List<String> lost = new ArrayList<>(champion.classes());
+        lost.removeIf(name -> name.equals(ClassNames.NONE) || model.classes().contains(name));
         if (!lost.isEmpty()) {
             // A class-agnostic AP would not notice, but the programs that use the alias would.
             return contest.preventedBy("the new model lacks classes of the champion: " + ValidationVideos.named(lost));
+        }
+        if (champion.masks() && !model.masks()) {
+            // The programs that use the alias would then need SAM.
+            return contest.preventedBy("the champion gives masks, and the new model only boxes");
         }
         ValidationVideos videos = new ValidationVideos(dataset, storage, parent, ofChampion);
         Set<String> leftOut;
@@ -118,8 +118,8 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
         // A video that turns out to be unreadable must not count for only one of the two.
         do {
             leftOut = videos.leftOut();
-            toBeat = score(champion, videos);
-            ofModel = score(model, videos);
+            toBeat = score(champion, videos, samples());
+            ofModel = score(champion.masks() ? model : model.byBoxes(), videos, samples());
         } while (!leftOut.equals(videos.leftOut()));
         if (!ofModel.hasMetrics()) {
             return contest.preventedBy("no validation video is left that neither model has learned from");
@@ -135,6 +135,10 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
             doubts.add("left out of the comparison with the champion, since the champion has learned from them: "
                     + ValidationVideos.named(learned));
         }
+        if (!parent.complete()) {
+            doubts.add(
+                    "the new model's AP may be too high, since it does not record all videos that it has learned from");
+        }
         if (!ofChampion.complete()) {
             doubts.add(
                     "the champion's AP may be too high, since it does not record all videos that it has learned from");
@@ -142,13 +146,7 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
         return doubts;
     }
 
-    private Validation score(TrainedModels.Resolved found, ValidationVideos videos) {
-        try (Lease<InstanceModel> loaded = found.open()) {
-            return score(loaded.model(), videos, samples());
-        }
-    }
-
-    private Validation score(InstanceModel model, ValidationVideos videos, ValidationSamples samples) {
+    private Validation score(ScoredModel model, ValidationVideos videos, ValidationSamples samples) {
         return new SegmentValidation(videos, storage, MOST_SEGMENTS).process(model, LOWEST_SCORE, samples, alive);
     }
 

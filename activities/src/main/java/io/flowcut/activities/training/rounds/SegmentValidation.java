@@ -5,8 +5,6 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.flow.CameraMotion.Homography;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.flow.FlowPair;
-import io.flowcut.activities.models.trained.ClipFrames;
-import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.MaskSpill;
@@ -16,7 +14,6 @@ import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.track.TrackBuilder;
 import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
-import io.flowcut.activities.training.input.DatasetFrames;
 import io.flowcut.activities.training.input.Example;
 import io.flowcut.workflows.config.MatchingConfig;
 import io.flowcut.workflows.error.FlowCutException;
@@ -29,11 +26,9 @@ import java.util.TreeMap;
 
 /**
  * Compares a model with the labels of a dataset's validation segments by YouTube-VIS AP, with each segment as a video. Of
- * many segments it takes some, evenly spread.
+ * many segments it takes some, evenly spread. A model without masks is compared with the boxes of the labels.
  */
 public record SegmentValidation(ValidationVideos videos, Storage storage, int most) {
-    /** Limit to the frames that are kept in memory. */
-    private static final long KEPT_BYTES = 64 << 20;
 
     private static final Motion STILL = new Motion(FlowPair.NONE, Homography.IDENTITY);
 
@@ -48,22 +43,22 @@ public record SegmentValidation(ValidationVideos videos, Storage storage, int mo
      * @param alive called after each segment; what it throws ends the work
      * @throws FlowCutException of type BadInput when the dataset has nothing to validate on
      */
-    public Validation process(InstanceModel model, double minScore, ValidationSamples samples, Runnable alive) {
+    public Validation process(ScoredModel model, double minScore, ValidationSamples samples, Runnable alive) {
         List<Example> segments = Example.spread(videos.segments(), most);
         int count = segments.size();
         int scored = 0;
         boolean hasObjects = false;
-        ValidationScores clips = new ValidationScores(model.summary().classes());
-        try (DatasetFrames frames =
-                new DatasetFrames(storage, model.objectness(), model.width(), model.height(), KEPT_BYTES)) {
+        ValidationScores clips = new ValidationScores(model.classes());
+        try (ScoredModel.Loaded loaded = model.open().apply(storage)) {
             for (int i = 0; i < count; i++) {
                 Example segment = segments.get(i);
                 DatasetVideo video = segment.video();
-                Optional<ClipFrames> clip = videos.unreadable().tryReading(video, () -> frames.clip(segment));
+                Optional<List<List<FrameObject>>> clip =
+                        videos.unreadable().tryReading(video, () -> loaded.predict(segment, minScore));
                 if (clip.isEmpty()) {
                     continue;
                 }
-                List<Track> tracks = tracks(model, clip.get(), video.width(), video.height(), minScore);
+                List<Track> tracks = tracks(clip.get(), video.width(), video.height());
                 Rle ignored = video.ignored();
                 if (ignored != null) {
                     // Where nobody looked, a prediction is neither right nor wrong.
@@ -77,7 +72,10 @@ public record SegmentValidation(ValidationVideos videos, Storage storage, int mo
                     return number;
                 });
                 List<Track> truth = ComputedList.of(segment.flattened().objects(), object -> object.asTrack(1));
-                clips.add(segment.frames().size(), List.copyOf(truth), tracks);
+                clips.add(
+                        segment.frames().size(),
+                        model.masks() ? List.copyOf(truth) : boxes(truth),
+                        model.masks() ? tracks : boxes(tracks));
                 scored++;
                 hasObjects |= !truth.isEmpty();
                 alive.run();
@@ -87,9 +85,20 @@ public record SegmentValidation(ValidationVideos videos, Storage storage, int mo
         return clips.result(hasObjects ? scored : 0);
     }
 
+    private static List<Track> boxes(List<Track> tracks) {
+        return tracks.stream()
+                .map(track -> track.with(
+                        track.masks().stream().map(SegmentValidation::box).toList()))
+                .toList();
+    }
+
+    private static TrackMask box(TrackMask mask) {
+        Rle pixels = mask.mask();
+        return pixels.area() == 0 ? mask : mask.with(Rle.ofBox(pixels.box(), pixels.width(), pixels.height()));
+    }
+
     /** The tracks of one clip, from its frame 0: by the identities that the model gives, or else by overlap. */
-    private static List<Track> tracks(InstanceModel model, ClipFrames frames, int width, int height, double minScore) {
-        List<List<FrameObject>> clip = model.predict(frames, width, height, minScore);
+    private static List<Track> tracks(List<List<FrameObject>> clip, int width, int height) {
         TrackBuilder overlapping = new TrackBuilder(ALL_TRACKS, TrackingRules.EVERY_FRAME, MaskSpill.temporary());
         Map<Integer, List<TrackMask>> identified = new TreeMap<>();
         for (int t = 0; t < clip.size(); t++) {

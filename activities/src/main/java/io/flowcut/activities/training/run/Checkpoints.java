@@ -10,10 +10,12 @@ import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.training.run.StoredFolder.StoredFile;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.NetworkConfig;
+import io.flowcut.workflows.config.TrainerConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundState;
+import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
 import io.flowcut.workflows.training.TrainingData;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,9 +57,29 @@ final class Checkpoints {
     private final String startKey;
     private Optional<ArtifactRef> last;
 
-    /** @param weights digest of the weights to start from, which the settings only name */
-    Checkpoints(ArtifactStore store, TrainingData data, TrainingConfig config, Optional<String> weights, int round) {
+    private Checkpoints(ArtifactStore store, StepKey training) {
         this.store = store;
+        key = training.hex() + ".checkpoint";
+        startKey = training.hex() + ".start";
+        last = store.find(key);
+    }
+
+    /** A trainer may load its checkpoint as a pickle, so only the same code, data, parameters and output folder lead to it. */
+    static Checkpoints ofTrainer(ArtifactStore store, RoundRequest round) {
+        TrainerConfig trainer = round.config().trainer();
+        return new Checkpoints(
+                store,
+                StepKey.of("trainer", VERSION)
+                        .input(round.data().digest())
+                        .input("round " + round.start().round())
+                        .input(trainer.sha256())
+                        .input(trainer.params())
+                        .input(round.output()));
+    }
+
+    /** @param weights digest of the weights to start from, which the settings only name */
+    static Checkpoints of(
+            ArtifactStore store, TrainingData data, TrainingConfig config, Optional<String> weights, int round) {
         StepKey named = StepKey.of("training", VERSION)
                 .input(data.digest())
                 .input("round " + round)
@@ -65,13 +87,8 @@ final class Checkpoints {
                 .config(config.loop())
                 .config(config.augmentation());
         StepKey started = weights.map(named::input).orElse(named);
-        String digest = shippedWeights(config.network())
-                .map(started::input)
-                .orElse(started)
-                .hex();
-        key = digest + ".checkpoint";
-        startKey = digest + ".start";
-        last = store.find(key);
+        return new Checkpoints(
+                store, shippedWeights(config.network()).map(started::input).orElse(started));
     }
 
     /** Identifies the shipped networks that the model is built on, if any. A model that is fine-tuned brings its own backbone. */

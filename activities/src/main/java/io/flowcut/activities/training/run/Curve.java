@@ -27,6 +27,8 @@ public final class Curve {
     /** Name of the loss, all terms weighted; each term has its own below it. */
     public static final String LOSS = "train/loss";
 
+    /** The names under which a user's trainer logs its loss. */
+    static final List<String> LOSSES = List.of(LOSS, "loss");
     /** Name of the score on the confirmed tracks that a dataset holds back. */
     public static final String SCORE = "val/score";
 
@@ -62,6 +64,10 @@ public final class Curve {
     public record Point(long step, long timeMillis, Map<String, Double> values) {
         public Point {
             values = Collections.unmodifiableMap(new TreeMap<>(values));
+        }
+
+        Optional<Double> loss() {
+            return LOSSES.stream().filter(values::containsKey).findFirst().map(values::get);
         }
 
         static Point of(Validation metrics) {

@@ -4,6 +4,8 @@ import com.google.common.collect.Lists;
 import java.util.Formatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Plots the loss of a round over its steps, and the metrics of its validations, as SVG. */
 record CurvePlot(List<Curve.Point> points, String title) {
@@ -19,18 +21,18 @@ record CurvePlot(List<Curve.Point> points, String title) {
 
     private record Sample(double step, double value) {}
 
-    private List<Sample> samples(String name) {
+    private List<Sample> samples(Function<Curve.Point, Optional<Double>> metric) {
         List<Sample> all = points.stream()
-                .filter(point -> point.values().containsKey(name))
-                .map(point -> new Sample(point.step(), point.values().getOrDefault(name, 0.0)))
+                .flatMap(point -> metric.apply(point).map(value -> new Sample(point.step(), value)).stream())
                 .toList();
         int every = Math.max(1, (all.size() + MOST_POINTS - 1) / MOST_POINTS);
         return Lists.partition(all, every).stream().map(some -> some.get(0)).toList();
     }
 
     String svg() {
-        List<Sample> loss = samples(Curve.LOSS);
-        List<Sample> metrics = samples(Curve.AP50);
+        List<Sample> loss = samples(Curve.Point::loss);
+        List<Sample> metrics =
+                samples(point -> Optional.ofNullable(point.values().get(Curve.AP50)));
         double steps = points.stream().mapToDouble(Curve.Point::step).max().orElse(1);
         double most = loss.stream().mapToDouble(Sample::value).max().orElse(1);
         Formatter svg = new Formatter(Locale.ROOT);

@@ -58,7 +58,9 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
     /** The state of a round: that of its last checkpoint, where there is one, or its start. */
     public RoundState prepare(RoundRequest request) {
         try {
-            Checkpoints checkpoints = checkpoints(request.data(), request.config(), request.start());
+            Checkpoints checkpoints = request.config().trainer().named()
+                    ? Checkpoints.ofTrainer(store, request)
+                    : checkpoints(request.data(), request.config(), request.start());
             return checkpoints.latest().orElseGet(() -> checkpoints.begin(request.start()));
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.MISSING_MODEL);
@@ -68,7 +70,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
     }
 
     private Checkpoints checkpoints(TrainingData data, TrainingConfig config, RoundState round) {
-        return new Checkpoints(store, data, config, backend.digestOfWeights(config.network()), round.round());
+        return Checkpoints.of(store, data, config, backend.digestOfWeights(config.network()), round.round());
     }
 
     /**
@@ -135,10 +137,11 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
     }
 
     private ArtifactRef export(TrainingSession session, LegRequest request) {
-        return new StoredFolder(store).put(folder -> {
+        StoredFolder stored = new StoredFolder(store);
+        return stored.put(stored.putFiles(folder -> {
             session.exportModel(folder);
             backend.recordVideos(folder, request.data().uri(), request.config().network());
-        });
+        }));
     }
 
     /** A leg at work, and what it has brought since the last checkpoint. */
@@ -249,7 +252,8 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                     step.gradientNorm(),
                     seconds,
                     batch < loop.batch() ? batch : 0,
-                    unreadableVideos()));
+                    unreadableVideos(),
+                    Optional.empty()));
             if (step.step() % loop.logSteps() == 0 || step.step() == 1) {
                 Map<String, Double> values = new HashMap<>(clock.values());
                 values.put(Curve.LOSS, step.loss());

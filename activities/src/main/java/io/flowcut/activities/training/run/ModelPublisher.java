@@ -14,7 +14,6 @@ import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.Validation;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -64,7 +63,8 @@ public record ModelPublisher(ArtifactStore store) {
     }
 
     private void write(PublishRequest request, RoundResult best, OutputFolder output) {
-        copy(new StoredFolder(store).files(best.model().files()), output, "model");
+        StoredFolder stored = new StoredFolder(store);
+        stored.copy(stored.files(best.model().files()), output, "model");
         for (RoundResult round : request.rounds()) {
             List<Curve.Point> points = Curve.of(store, Optional.of(round.curve()), round.last());
             String name = "round-" + round.round();
@@ -77,22 +77,13 @@ public record ModelPublisher(ArtifactStore store) {
             List<StoredFile> files = Checkpoints.read(store, round.curve()).files();
             long bytes =
                     files.stream().mapToLong(file -> file.artifact().size()).sum();
-            copy(bytes <= LARGEST_CHECKPOINT ? files : List.of(), output, "checkpoints/" + name);
+            stored.copy(bytes <= LARGEST_CHECKPOINT ? files : List.of(), output, "checkpoints/" + name);
         }
         TrainingConfig config = request.config();
         output.write("config.json", out -> out.write(Json.READABLE.writeValueAsBytes(config)));
         Summary summary = new Summary(
                 FORMAT_VERSION, request.name(), request.workflowId(), request.best(), request.rounds(), config);
         output.write(SUMMARY, out -> out.write(Json.READABLE.writeValueAsBytes(summary)));
-    }
-
-    private void copy(List<StoredFile> files, OutputFolder output, String folder) {
-
-        files.forEach(file -> output.write(folder + "/" + file.name(), out -> {
-            try (InputStream in = store.open(file.artifact())) {
-                in.transferTo(out);
-            }
-        }));
     }
 
     /** A line a step; a cell is empty where nothing was measured. */

@@ -31,13 +31,16 @@ public interface TrainingBackend {
      */
     TrainingSession session(TrainingConfig config, ClipSource clips);
 
+    /** What runs users' trainers on the device of a training. */
+    TrainerRunner trainers(TrainingConfig config);
+
     /** Notes in the folder of a model which videos it has learned from: those of a dataset, and those of the model that it started from. */
     void recordVideos(Path model, String dataset, NetworkConfig network);
 
     /**
      * Metrics of a model on the validation side of a dataset. The step and the time are filled in by the caller.
      *
-     * @param model folder that {@link TrainingSession#exportModel} wrote
+     * @param model folder that {@link TrainingSession#exportModel} or a user's trainer wrote
      * @param alive to be called often; throws when the work shall stop
      */
     Validation validate(Path model, String dataset, TrainingConfig config, Runnable alive);

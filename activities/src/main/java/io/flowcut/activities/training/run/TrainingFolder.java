@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ public record TrainingFolder(FileSystem files, Location folder) {
 
     private static final String RESULT = "training";
     private static final String MODEL = "model";
+    private static final String FAILED = "checkpoints/failed";
     private static final String CONFIG = "config.json";
     private static final List<String> PLACES =
             List.of(MODEL, "curves", "checkpoints", "samples", CONFIG, ModelPublisher.SUMMARY);
@@ -82,6 +84,12 @@ public record TrainingFolder(FileSystem files, Location folder) {
     /** Adds files to the model that was just published. */
     public void addToModel(Consumer<OutputFolder> writer) {
         OverwriteGuard.update(files, folder, RESULT, List.of(), writer);
+    }
+
+    /** Writes what a failed trainer has left, in place of what an earlier one left. A model that is there stays. Returns the folder. */
+    Location keepFailed(BiConsumer<OutputFolder, String> writer) {
+        OverwriteGuard.update(files, folder, RESULT, List.of(FAILED), draft -> writer.accept(draft, FAILED));
+        return folder.resolve(FAILED);
     }
 
     private void keep(RoundResult earlier) {

@@ -177,12 +177,14 @@ class RoundsTest {
             SegmentValidation validation = new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4);
             int[] alive = new int[1];
             ValidationSamples samples = samples();
-            Validation figures = validation.process(open(), LEAST, samples, () -> alive[0]++);
+            Validation figures = validation.process(ScoredModel.of(open()), LEAST, samples, () -> alive[0]++);
             assertThat(figures.segments()).isEqualTo(4);
             assertThat(figures.ap50()).isEqualTo(1);
             assertThat(figures.ap()).isBetween(0.5, 1.0);
             assertThat(alive[0]).isEqualTo(4);
-            assertThat(validation.process(open(), 0.99, samples(), () -> {}).ap50())
+            assertThat(validation
+                            .process(ScoredModel.of(open()), 0.99, samples(), () -> {})
+                            .ap50())
                     .isZero();
         }
     }
@@ -202,7 +204,7 @@ class RoundsTest {
     private Validation validate(AssembledDataset dataset, TrainingVideos parent) {
         return new ModelValidation(dataset, storage, parent, () -> {})
                 .validate(
-                        open(),
+                        ScoredModel.of(open()),
                         Predictors.of(
                                 runtime,
                                 architectures,
@@ -255,8 +257,9 @@ class RoundsTest {
         Files.writeString(other.resolve("model.json"), "{}");
         Files.writeString(other.resolve("model.safetensors"), "other weights");
         TrainedModels models = new TrainedModels(runtime, architectures, Runtimes.OBJECTNESS, storage.files());
-        TrainedModels.Resolved challenger = models.find(folder.resolve("model").toString());
-        TrainedModels.Resolved champion = models.find(other.toString());
+        ScoredModel challenger =
+                ScoredModel.of(models.find(folder.resolve("model").toString()));
+        ScoredModel champion = ScoredModel.of(models.find(other.toString()));
         Contest open = Contest.against("4", 1, other.toString());
         TrainingVideos ofChampion = learnedFrom(dataset, "video2");
 
@@ -271,9 +274,8 @@ class RoundsTest {
         assertThat(ofAChild.compare(challenger, challenger, ofChampion, open).obstacle())
                 .contains("the same model");
 
-        InstanceModel.Summary named = new InstanceModel.Summary("other", true, List.of("cat"), true, false, false);
-        assertThat(ofAChild.compare(challenger, new TrainedModels.Resolved(named, champion.leases()), ofChampion, open)
-                        .obstacle())
+        ScoredModel named = new ScoredModel("other", List.of("cat"), true, champion.open());
+        assertThat(ofAChild.compare(challenger, named, ofChampion, open).obstacle())
                 .endsWith("lacks classes of the champion: cat");
     }
 
@@ -283,14 +285,14 @@ class RoundsTest {
         try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
             ValidationSamples samples = samples();
             new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4)
-                    .process(open(), LEAST, samples, () -> {});
+                    .process(ScoredModel.of(open()), LEAST, samples, () -> {});
             Files.write(folder.resolve("samples.png"), samples.png());
             BufferedImage sheet = ImageIO.read(new ByteArrayInputStream(samples.png()));
             assertThat(sheet.getWidth()).isEqualTo(4 * 328 + 8);
             assertThat(sheet.getHeight()).isEqualTo(2 * 210 + 8);
             ValidationSamples unsure = new ValidationSamples(new LabelledVideos(storage), 1.01);
             new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4)
-                    .process(open(), LEAST, unsure, () -> {});
+                    .process(ScoredModel.of(open()), LEAST, unsure, () -> {});
             BufferedImage bare = ImageIO.read(new ByteArrayInputStream(unsure.png()));
             // The model finds what is labelled, and so as much is coloured on both sides, but for the borders.
             long labelled = coloured(sheet, 8, bare);
@@ -402,7 +404,7 @@ class RoundsTest {
                 RedBoxes.local(folder.resolve("single"), storage, FRAMES, 2).write(1);
         try (AssembledDataset dataset = AssembledDataset.open(single.uri(), storage)) {
             SegmentValidation validation = new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4);
-            assertThatThrownBy(() -> validation.process(open(), LEAST, samples(), () -> {}))
+            assertThatThrownBy(() -> validation.process(ScoredModel.of(open()), LEAST, samples(), () -> {}))
                     .isInstanceOf(FlowCutException.class)
                     .hasMessageContaining("no video is kept for validation");
         }

@@ -93,7 +93,7 @@ class LegTrainerTest {
     }
 
     private RoundState prepared(int steps) {
-        return trainer(ENDLESS).prepare(new RoundRequest(DATA, config(steps), RoundState.start(1, 1)));
+        return trainer(ENDLESS).prepare(new RoundRequest(DATA, config(steps), RoundState.start(1, 1), ""));
     }
 
     private byte[] weights(LegResult result) {
@@ -119,7 +119,7 @@ class LegTrainerTest {
 
     @Test
     void theTimeOfTheStartOutlastsAKillBeforeTheFirstCheckpointAndBelongsToTheWeights() {
-        RoundRequest later = new RoundRequest(DATA, config(10), RoundState.start(1, 2));
+        RoundRequest later = new RoundRequest(DATA, config(10), RoundState.start(1, 2), "");
         prepared(10);
         RoundState resumed = trainer(ENDLESS).prepare(later);
         assertThat(resumed.startedMillis()).isEqualTo(1);

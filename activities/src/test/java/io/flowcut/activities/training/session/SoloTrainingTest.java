@@ -37,6 +37,7 @@ import io.flowcut.activities.training.input.LabelledVideos;
 import io.flowcut.activities.training.input.RedBoxes;
 import io.flowcut.activities.training.rounds.LabelSelector;
 import io.flowcut.activities.training.rounds.NextLabels;
+import io.flowcut.activities.training.rounds.ScoredModel;
 import io.flowcut.activities.training.rounds.SegmentValidation;
 import io.flowcut.activities.training.rounds.ValidationSamples;
 import io.flowcut.activities.training.rounds.ValidationVideos;
@@ -133,7 +134,7 @@ class SoloTrainingTest {
                         .allMatch(mask -> mask.mask().iou(Rle.encode(boxes.box(box, mask.frame()))) > 0.8);
             }
             assertThat(new SegmentValidation(new ValidationVideos(dataset, storage), storage, 3)
-                            .process(model, 0.05, new ValidationSamples(videos, 0.3), () -> {})
+                            .process(ScoredModel.of(model), 0.05, new ValidationSamples(videos, 0.3), () -> {})
                             .ap50())
                     .isEqualTo(1);
 

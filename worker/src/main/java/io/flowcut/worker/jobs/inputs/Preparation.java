@@ -14,6 +14,7 @@ import io.flowcut.activities.classes.ClassFile;
 import io.flowcut.activities.collection.OutputSnapshot;
 import io.flowcut.activities.collection.VideoIdentities;
 import io.flowcut.activities.formats.labels.LabelSummary;
+import io.flowcut.activities.models.store.PackagedModel;
 import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.propose.prompts.PromptReader;
 import io.flowcut.activities.video.arena.ArenaRegions;
@@ -165,7 +166,9 @@ public record Preparation(
 
     public Inputs resolve(List<String> inputs, PipelineConfig config, KnownVideos known) {
         InputResolver resolver = new InputResolver(storage, config.footage())
-                .takingPhotographs(config.prediction().named());
+                .takingPhotographs(config.prediction().named()
+                        || PackagedModel.at(config.detector().model(), storage.files())
+                                .isPresent());
 
         ArenaRegions regions = new ArenaRegions(storage, config.footage());
         boolean continues = config.dataset().append() || !known.ids().isEmpty();

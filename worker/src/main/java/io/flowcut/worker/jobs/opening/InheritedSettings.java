@@ -11,6 +11,7 @@ import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.ConfigSchema;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.workflows.config.AssemblyConfig;
+import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.FlowCutException;
@@ -37,6 +38,7 @@ public final class InheritedSettings {
         settings.keySet()
                 .removeIf(key -> key.matches("prompts[.].*|prediction[.]model|network[.].*")
                         || !(learned || holdsForAModel(key)));
+        settings.remove("features.model", FeaturesConfig.DAVIS);
         if (learned) {
             settings.putAll(ofTraining(files, output.resolve(OutputNames.LEARNED)));
         }

@@ -75,8 +75,7 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
     private PipelineConfig withModel(PipelineConfig given, RegisteredModels registry) {
         FlowCutConfig fetched = registry.forLabelling(
                 preparation.worker().with(given), model -> registry.fetch(model, preparation.storage()));
-        String store = preparation.storage().artifacts().location().uri();
-        return UnknownClasses.cover(ModelPaths.resolve(fetched, storage -> storage.options(store)), preparation.notes())
+        return UnknownClasses.cover(ModelPaths.resolve(fetched, preparation.storage()), preparation.notes())
                 .pipeline();
     }
 

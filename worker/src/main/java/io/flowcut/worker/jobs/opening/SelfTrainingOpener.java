@@ -11,6 +11,7 @@ import io.flowcut.activities.output.StagingFolder;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.config.SelfTrainSettings;
+import io.flowcut.worker.config.TrainerPinning;
 import io.flowcut.worker.experiments.RegisteredModels;
 import io.flowcut.worker.jobs.inputs.InputState;
 import io.flowcut.worker.jobs.inputs.Places;
@@ -85,7 +86,8 @@ public record SelfTrainingOpener(Preparation preparation, RegisteredModels regis
         boolean attributes = first.request().searchAttributes();
         TrainingRequest training = new TrainingOpener(name, dataset, model, request.registerAs(), attributes)
                 .read(
-                        config.training(),
+                        TrainerPinning.pin(preparation.worker().with(config.training()))
+                                .training(),
                         ConfigLoader.keysOfRequest(request.settings()),
                         registry,
                         preparation.storage())

@@ -186,8 +186,7 @@ public final class StatusReader {
         switch (JobKind.of(workflow.getWorkflowType())) {
             case LABELLING -> videos = RecordedVideos.of(client, workflow).orElse(null);
             case TRAINING ->
-                pending(workflow)
-                        .heartbeat("TrainLeg", LegHeartbeat.class)
+                trainingHeartbeat(workflow)
                         .filter(leg -> leg.step() > 0)
                         .ifPresent(leg -> work = new Work("steps trained", leg.step(), 0));
             case SELF_TRAINING ->
@@ -321,7 +320,7 @@ public final class StatusReader {
     private JobStatus training() {
         TrainingProgress progress = query(client.newWorkflowStub(TrainModel.class, id)::training);
         // Its workflow only knows of finished legs.
-        Optional<LegHeartbeat> leg = pending(execution).heartbeat("TrainLeg", LegHeartbeat.class);
+        Optional<LegHeartbeat> leg = trainingHeartbeat(execution);
         Optional<StepReport> last = leg.flatMap(LegHeartbeat::report).or(progress::report);
         count("steps", last.map(StepReport::step).orElse(progress.step()), progress.steps(), perSecond(last));
         training = training(
@@ -332,6 +331,12 @@ public final class StatusReader {
                 progress.runUrl(),
                 /* failedCheck= */ false);
         return status(progress.progress().state(), progress.progress().stage(), "");
+    }
+
+    private Optional<LegHeartbeat> trainingHeartbeat(WorkflowExecutionDescription workflow) {
+        PendingTasks tasks = pending(workflow);
+        return tasks.heartbeat("TrainLeg", LegHeartbeat.class)
+                .or(() -> tasks.heartbeat("RunTrainer", LegHeartbeat.class));
     }
 
     private static Training training(
@@ -347,7 +352,9 @@ public final class StatusReader {
     }
 
     private static double perSecond(Optional<StepReport> step) {
-        return step.map(report -> 1 / report.seconds()).orElse(0.0);
+        return step.filter(report -> report.seconds() > 0)
+                .map(report -> 1 / report.seconds())
+                .orElse(0.0);
     }
 
     private JobStatus selecting() {

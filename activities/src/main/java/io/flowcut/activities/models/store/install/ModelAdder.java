@@ -14,6 +14,7 @@ import io.flowcut.activities.models.detector.DetectorDescription;
 import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.hub.Snapshot;
 import io.flowcut.activities.models.python.Adapter;
+import io.flowcut.activities.models.python.PythonTrainer;
 import io.flowcut.activities.models.python.TestedModel;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
@@ -46,8 +47,6 @@ import org.apache.commons.lang3.StringUtils;
 public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, HubModels hub) {
     private static final Pattern GOLDEN_NAME = Pattern.compile("[A-Za-z0-9._/-]+");
 
-    private static final Pattern MISSING_PACKAGE = Pattern.compile("(?:ModuleNotFound|Import)Error: ([^;]{0,120})");
-
     private static final String CLASSES_MISPLACED =
             "--classes names the classes of a detector in an .onnx file without a card";
 
@@ -78,7 +77,8 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
     /** @throws FlowCutException of type MissingModel with one line when it is refused; the cache is then as before */
     public Added add(Request request) {
         Location source = Location.of(request.uri());
-        boolean isThere = source.path().isEmpty() || files.stat(source).isPresent();
+        boolean isThere =
+                source.path().isEmpty() || files.stat(source).isPresent() || PythonFiles.isArchitecture(source);
         boolean atHub = !isThere && HuggingFaceHub.isName(request.uri());
         if (!isThere && !atHub) {
             throw missingModel(source, "no such file or folder");
@@ -295,31 +295,28 @@ public record ModelAdder(ModelCache cache, FileSystem files, ModelTrial trial, H
         Optional<String> weights = model.adapter().flatMap(any -> model.origin().weightsSha256());
         boolean right = isExpected(request, source, weights.orElseGet(code::digest), Optional.empty());
         String name = name(request, model.name());
-        TestedModel tested = test(code, model.adapter(), source);
-        if (!code.digest().equals(tested.digest())) {
+        String digest = code.digest();
+        ModelCard card;
+        String finding;
+        try {
+            TestedModel tested = TestedModel.of(trial.python(), code);
+            card = ModelCard.inPython(name, model.origin(), digest, tested.card(model.minScore()));
+            finding = tested.describe();
+        } catch (FlowCutException e) {
+            if (model.adapter().isPresent() || !PythonTrainer.isDeclaredIn(code)) {
+                throw model.withRemedy(e, trial.python());
+            }
+            // A trainer cannot detect anything before it has written weights.
+            card = ModelCard.ofTrainer(name, model.origin(), digest);
+            finding = PythonTrainer.describe(trial.python(), code);
+        }
+        if (!code.digest().equals(digest)) {
             throw missingModel(source, "it writes into its own folder, so its digest would change with each run");
         }
-        ModelCard card = ModelCard.inPython(name, model.origin(), tested.digest(), tested.card(model.minScore()))
-                .as(name, tested.digest(), !right);
+        card = card.as(name, digest, !right);
         write(folder, card);
-        boolean replaced = new CacheFolders(cache).install(folder, name, tested.digest(), request.replace());
-        return new Added(card, replaced, List.of(), Finding.right(tested.describe()));
-    }
-
-    private TestedModel test(PythonSource code, Optional<Adapter> adapter, Location source) {
-        try {
-            return TestedModel.of(trial.python(), code);
-        } catch (FlowCutException e) {
-            Matcher missing = MISSING_PACKAGE.matcher(String.valueOf(e.getMessage()));
-            if (adapter.isEmpty() || !missing.find()) {
-                throw e;
-            }
-            // One command for all of them spares the user a round for each.
-            String install = trial.python().executable() + " -m pip install "
-                    + adapter.get().packages();
-            throw missingModel(
-                    source, "it runs in Python, which lacks a package (" + missing.group(1) + "); run: " + install, e);
-        }
+        boolean replaced = new CacheFolders(cache).install(folder, name, digest, request.replace());
+        return new Added(card, replaced, List.of(), Finding.right(finding));
     }
 
     private static ModelFolder write(Path folder, ModelCard card) throws IOException {

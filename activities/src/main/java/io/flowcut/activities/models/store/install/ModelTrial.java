@@ -7,6 +7,7 @@ import io.flowcut.activities.models.architecture.Architecture;
 import io.flowcut.activities.models.architecture.Finding;
 import io.flowcut.activities.models.layers.Tensor;
 import io.flowcut.activities.models.python.Interpreter;
+import io.flowcut.activities.models.python.PythonTrainer;
 import io.flowcut.activities.models.python.TestedModel;
 import io.flowcut.activities.models.runtime.Graph;
 import io.flowcut.activities.models.runtime.Model;
@@ -21,6 +22,7 @@ import io.flowcut.activities.models.store.ModelCard.GoldenPair;
 import io.flowcut.activities.models.store.ModelCard.Input;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.NpyArray;
+import io.flowcut.activities.models.store.PythonSource;
 import io.flowcut.activities.models.tokens.TokenNetwork;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
@@ -84,7 +86,11 @@ public record ModelTrial(String device, FlowConfig flow, FeaturesConfig features
     public Finding measure(ModelFolder model) {
         if (model.engine() == ModelFolder.Engine.PYTHON) {
             model.checkDigest();
-            return Finding.right(TestedModel.of(python, model.pythonSource()).describe());
+            PythonSource code = model.pythonSource();
+            return Finding.right(
+                    model.card().kind() == ModelCard.Kind.TRAINER
+                            ? PythonTrainer.describe(python, code)
+                            : TestedModel.of(python, code).describe());
         }
         try (ModelRuntime runtime = new ModelRuntime(new ModelCache(model.path()), device, 0)) {
             return measure(model, Architectures.of(model), runtime);

@@ -9,12 +9,14 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.models.python.Adapter;
+import io.flowcut.activities.models.python.Interpreter;
 import io.flowcut.activities.models.python.TestedModel;
 import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.PythonSource;
 import io.flowcut.activities.models.store.TransformersConfig;
+import io.flowcut.workflows.error.FlowCutException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,7 +25,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Gathers the files of a model in Python in a folder, without running any of them. */
 record PythonFiles(FileSystem files, Path folder) {
@@ -33,10 +38,35 @@ record PythonFiles(FileSystem files, Path folder) {
      *
      * @param adapter empty where the code is the user's own
      */
-    record Gathered(String name, ModelCard.Origin origin, double minScore, Optional<Adapter> adapter) {}
+    record Gathered(String name, ModelCard.Origin origin, double minScore, Optional<Adapter> adapter) {
 
-    /** A Python file, a folder with model.py, or the folder of a checkpoint of transformers; empty for anything else. */
+        private static final Pattern MISSING_PACKAGE = Pattern.compile("(?:ModuleNotFound|Import)Error: ([^;]{0,120})");
+
+        /** Where an adapter lacks a package, one command for all of them spares the user a round for each. */
+        FlowCutException withRemedy(FlowCutException failure, Interpreter python) {
+            Matcher missing = MISSING_PACKAGE.matcher(String.valueOf(failure.getMessage()));
+            if (adapter.isEmpty() || !missing.find()) {
+                return failure;
+            }
+            String install =
+                    python.executable() + " -m pip install " + adapter.get().packages();
+            return missingModel(
+                    origin.source(),
+                    "it runs in Python, which lacks a package (" + missing.group(1) + "); run: " + install,
+                    failure);
+        }
+    }
+
+    /** Whether a file is named like the architecture of an Ultralytics model. The library has the usual ones itself, so the file need not exist. */
+    static boolean isArchitecture(Location source) {
+        return source.name().matches(".+\\.ya?ml");
+    }
+
+    /** A Python file, an architecture of Ultralytics, a folder with model.py, or the folder of a checkpoint of transformers; empty for anything else. */
     Optional<Gathered> from(Location source) throws IOException {
+        if (isArchitecture(source)) {
+            return Optional.of(ofArchitecture(source));
+        }
         if (!files.isFolder(source)) {
             return source.name().endsWith(".py") ? Optional.of(ofFile(source)) : Optional.empty();
         }
@@ -142,6 +172,34 @@ record PythonFiles(FileSystem files, Path folder) {
                 OptionalLong.empty(),
                 /* unverified= */ false);
         return with(Adapter.ULTRALYTICS, Location.stem(source.name()), origin);
+    }
+
+    /** Ultralytics takes a model's scale from the file name, and looks for yolo11n-seg.yaml in yolo11-seg.yaml too. */
+    private Gathered ofArchitecture(Location source) throws IOException {
+        Files.writeString(folder.resolve(Adapter.ULTRALYTICS_ARCHITECTURE), source.name());
+        for (String name : Set.copyOf(List.of(source.name(), source.name().replaceFirst("(\\d+)[nslmx]", "$1")))) {
+            copyIfPresent(file -> Optional.of(source.parent().resolve(file)).filter(files::isFile), name);
+        }
+        return with(Adapter.ULTRALYTICS, Location.stem(source.name()), ModelCard.Origin.unknown(source.toString()));
+    }
+
+    /** As {@link #from}, and also a checkpoint of Ultralytics. */
+    Gathered ofTrainer(Location source) throws IOException {
+        if (!isArchitecture(source) && files.stat(source).isEmpty()) {
+            throw missingModel(source, "no such file or folder");
+        }
+        if (source.name().endsWith(".pt")) {
+            Path weights = folder.resolve(Adapter.ULTRALYTICS_WEIGHTS);
+            copy(source, Adapter.ULTRALYTICS_WEIGHTS);
+            if (Adapter.isOfUltralytics(weights)) {
+                return ofUltralytics(source, weights);
+            }
+        }
+        return from(source)
+                .orElseThrow(
+                        () -> missingModel(
+                                source,
+                                "not a trainer; expected a Python file, a folder with model.py, or a .pt or .yaml file of Ultralytics"));
     }
 
     private Gathered with(Adapter adapter, String name, ModelCard.Origin origin) throws IOException {

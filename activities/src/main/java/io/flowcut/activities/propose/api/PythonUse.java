@@ -1,21 +1,24 @@
-package io.flowcut.activities.propose.detector;
+package io.flowcut.activities.propose.api;
 
 import io.flowcut.activities.base.storage.Json;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.detector.Detector;
 import io.flowcut.activities.models.detector.FaultyResult;
 import io.flowcut.activities.models.python.ModelRevisions;
 import io.flowcut.activities.models.python.PythonDetector;
-import io.flowcut.activities.models.python.PythonModels;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Lease;
 import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.PackagedModel;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.segment.KeyFrameSegmenter;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PythonModel;
 import io.flowcut.workflows.video.ModelUse;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,20 +32,24 @@ final class PythonUse implements Detector {
     private final Lease<PythonDetector> lease;
     private final Optional<ModelRevisions> revisions;
 
-    private PythonUse(DetectorConfig config, PythonModel planned, PythonModels models) {
+    private PythonUse(DetectorConfig config, PythonModel planned, Networks networks, Scratch scratch) {
         this.config = config;
         this.planned = planned;
-        lease = models.open(config.sha256(), planned.revision(), planned.words());
-        revisions = models.revisions();
+        Optional<Path> weights = Optional.of(planned.weights())
+                .filter(digest -> !digest.isEmpty())
+                .map(digest ->
+                        PackagedModel.localWeights(Location.of(config.model()), digest, networks.files(), scratch));
+        lease = networks.python().open(config.sha256(), planned.revision(), planned.words(), weights);
+        revisions = networks.python().revisions().filter(any -> weights.isEmpty());
     }
 
     /** The model as the job describes it. Only opening it needs its files, so any worker can plan and track. */
-    static DetectorModel model(DetectorConfig config, PythonModel python, PythonModels models) {
+    static DetectorModel model(DetectorConfig config, PythonModel python, Networks networks) {
         return new DetectorModel(
                 DetectorCard.inPython(python.classes(), python.masks(), python.minScore(), python.packages()),
-                "python " + config.sha256() + python.revision() + " " + Json.text(python.words()),
+                "python " + config.sha256() + python.weights() + python.revision() + " " + Json.text(python.words()),
                 List.of(use(config, python.packages())),
-                () -> new PythonUse(config, python, models));
+                scratch -> new PythonUse(config, python, networks, scratch));
     }
 
     private static ModelUse use(DetectorConfig config, String packages) {

@@ -1,5 +1,6 @@
-package io.flowcut.activities.propose.detector;
+package io.flowcut.activities.propose.api;
 
+import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.detector.Detector;
@@ -8,11 +9,11 @@ import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.PackagedModel;
 import io.flowcut.activities.models.trained.InstanceModel;
 import io.flowcut.activities.models.trained.TrainedModels;
 import io.flowcut.activities.objects.FrameObject;
-import io.flowcut.activities.propose.api.Networks;
-import io.flowcut.activities.propose.api.TrainedDetector;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PredictionConfig;
@@ -20,34 +21,50 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A detector of the model cache or in Python, or a model that FlowCut trained, before it is loaded.
+ * Any model that finds the objects of single frames, before it is loaded: one of the model cache, in Python, in a folder, or trained by FlowCut.
  *
  * @param identity tells apart whatever gives other detections
  * @param uses what the statistics of its step name
- * @param open loads it; the caller closes it
+ * @param open loads it, and keeps any copy of its files in scratch; the caller closes it
  */
-public record DetectorModel(DetectorCard card, String identity, List<ModelUse> uses, Supplier<Detector> open) {
+public record DetectorModel(DetectorCard card, String identity, List<ModelUse> uses, Function<Scratch, Detector> open) {
     /** @throws io.flowcut.workflows.error.FlowCutException of type MissingModel when there is no such model */
     public static DetectorModel find(DetectorConfig config, Networks networks) {
         return config.python()
-                .map(python -> PythonUse.model(config, python, networks.python()))
-                .orElseGet(() -> find(config.model(), networks.runtime(), networks.trained()));
+                .map(python -> PythonUse.model(config, python, networks))
+                .orElseGet(() -> find(config.model(), networks));
     }
 
-    private static DetectorModel find(String name, ModelRuntime runtime, TrainedModels trained) {
-        if (trained.has(name)) {
-            return trained(name, trained.find(name));
+    private static DetectorModel find(String name, Networks networks) {
+        ModelRuntime runtime = networks.runtime();
+        if (networks.trained().has(name)) {
+            return trained(name, networks.trained().find(name));
+        }
+        Optional<PackagedModel> packaged = PackagedModel.at(name, networks.files());
+        if (packaged.isPresent()) {
+            return packaged(packaged.get(), runtime);
         }
         Supplier<Model<Detector>> opening =
                 () -> Architectures.open(runtime, name, ModelCard.Kind.DETECTOR, Detector.class);
         try (Model<Detector> model = opening.get()) {
             DetectorCard card = model.card().detector().orElseThrow();
-            return new DetectorModel(card, model.identity(), List.of(model.use()), () -> new Cached(opening.get()));
+            return new DetectorModel(card, model.identity(), List.of(model.use()), _ -> new Cached(opening.get()));
         }
+    }
+
+    /** Only the workers that run it copy its network. */
+    private static DetectorModel packaged(PackagedModel model, ModelRuntime runtime) {
+        ModelFolder described = model.described();
+        Function<Scratch, Detector> open = scratch -> new Cached(Architectures.open(
+                runtime, model.localNetwork(scratch).toString(), ModelCard.Kind.DETECTOR, Detector.class));
+        return new DetectorModel(
+                model.card().detector().orElseThrow(), described.identity(), List.of(described.use()), open);
     }
 
     private static DetectorModel trained(String name, TrainedModels.Resolved model) {
@@ -61,7 +78,7 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
                 new DetectorCard(summary.classes(), true, summary.confident(PredictionConfig.DEFAULT.minScore()), 256);
         UnaryOperator<FrameObject> named =
                 one -> one.with(null, Objects.requireNonNullElse(one.category(), ClassNames.NONE), null);
-        Supplier<Detector> open = () -> new TrainedDetector(model.open(), Detector.FLOOR, named);
+        Function<Scratch, Detector> open = _ -> new TrainedDetector(model.open(), Detector.FLOOR, named);
         return new DetectorModel(card, summary.digest() + " at full size, version 2", List.of(), open);
     }
 

@@ -1,0 +1,204 @@
+package io.flowcut.worker.cli;
+
+import io.flowcut.activities.base.storage.FileSystem;
+import io.flowcut.activities.base.storage.Location;
+import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.base.storage.WorkFolder;
+import io.flowcut.activities.models.Architectures;
+import io.flowcut.activities.models.hub.HubOptions;
+import io.flowcut.activities.models.hub.HuggingFaceHub;
+import io.flowcut.activities.models.python.PythonModels;
+import io.flowcut.activities.models.runtime.ModelRuntime;
+import io.flowcut.activities.models.store.ModelCache;
+import io.flowcut.activities.models.store.ModelCard;
+import io.flowcut.activities.models.store.ModelFolder;
+import io.flowcut.activities.models.store.PackagedModel;
+import io.flowcut.activities.models.store.install.HubModels;
+import io.flowcut.activities.models.store.install.ModelAdder;
+import io.flowcut.activities.models.trained.ModelDescription;
+import io.flowcut.activities.models.trained.TrainingVideos;
+import io.flowcut.activities.propose.api.Networks;
+import io.flowcut.activities.training.experiments.ModelRegistration;
+import io.flowcut.activities.training.input.AssembledDataset;
+import io.flowcut.activities.training.rounds.ModelValidation;
+import io.flowcut.activities.training.rounds.ScoredModel;
+import io.flowcut.mlflow.Tracking;
+import io.flowcut.mlflow.TrackingEvent.ModelRegistered;
+import io.flowcut.worker.config.FlowCutConfig;
+import io.flowcut.worker.config.ModelPaths;
+import io.flowcut.worker.config.ModelsConfig;
+import io.flowcut.worker.experiments.RegisteredModels;
+import io.flowcut.worker.jobs.ownership.JobOutput;
+import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.training.Contest;
+import io.flowcut.workflows.training.ContestScores;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "register",
+        description = {
+            "Enter a model that was trained elsewhere into MLflow's registry.",
+            "",
+            "The first version of a name becomes the champion. A later one replaces the champion only if it scores higher on the"
+                    + " validation videos of --data. A file is first added to the model cache and tested, as by flowcut models add.",
+            "",
+            "An ONNX detector then runs on any worker. A Python model or an Ultralytics checkpoint can run code, so it runs only"
+                    + " where it has been added to the model cache."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  flowcut models register best.onnx --name forklifts",
+            "  flowcut models register best.pt --name forklifts --data out/dataset"
+        })
+final class ModelsRegisterCommand extends BaseCommand {
+
+    private static final int DIGEST_DIGITS = 12;
+
+    @Parameters(
+            paramLabel = "MODEL",
+            description = "A detector in the model cache, a .onnx, .pt or .py file, or a model folder.")
+    private String model;
+
+    @Option(names = "--name", required = true, paramLabel = "NAME", description = "The name in MLflow's registry.")
+    private String name;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DATASET",
+            description = "An assembled dataset, on whose validation videos the model is compared with the champion.")
+    private Optional<String> data = Optional.empty();
+
+    @Mixin
+    private ConfigOptions.Sources config;
+
+    @Mixin
+    private OutputOptions.Json json;
+
+    @Override
+    void execute() {
+        RegisteredModels.checkName("--name", Optional.of(name));
+        RegisteredModels registry = new RegisteredModels(environment());
+        require(registry.tracking().hasServer(), "no registry is known; set " + Tracking.URI_VARIABLE);
+        FlowCutConfig settings = config.load(environment(), Map.of(), List.of());
+        try (WorkFolder work = new WorkFolder();
+                Storage storage = new Storage(
+                        settings.storage().options(work.path().resolve("store").toString()))) {
+            Path folder = work.path().resolve(ModelRegistered.FOLDER);
+            gather(folder, settings, storage.files());
+            Optional<Contest> contest =
+                    registry.contest(name, storage).map(open -> hold(open, folder, settings, storage));
+            ModelRegistration.Registered done =
+                    new ModelRegistration(name, model, contest).send(work.path(), registry.tracking(), storage.files());
+            Optional<ContestScores> scores = contest.flatMap(Contest::scores);
+            if (!json.wanted) {
+                scores.map(TrainingReporter::line).ifPresent(this::println);
+                done.versions().forEach(version -> println("registered: " + version));
+            }
+            terminal().warn(done.warnings());
+            Map<String, Object> result =
+                    new LinkedHashMap<>(Map.of("registered", done.versions(), "warnings", done.warnings()));
+            scores.ifPresent(both -> result.put("contest", both));
+            json.print(terminal(), result);
+        }
+    }
+
+    /** Writes the files of the new version. */
+    private void gather(Path folder, FlowCutConfig settings, FileSystem files) {
+        ModelCache cache = settings.models().open();
+        Location source = Location.of(model);
+        // A training run's model is in the form of a version already.
+        if (files.isFolder(source)
+                && files.isFile(source.resolve(PackagedModel.MLFLOW_DESCRIPTION))
+                && Stream.of(ModelDescription.FILE, ModelFolder.CARD)
+                        .anyMatch(file -> files.isFile(source.resolve(file)))) {
+            copy(source, folder, files);
+            return;
+        }
+        ModelFolder added = cache.find(cache.names().contains(model) ? model : add(source, settings, files));
+        if (added.card().kind() != ModelCard.Kind.DETECTOR) {
+            throw FlowCutException.missingModel(
+                    model, "not a detector; its kind is " + added.card().kind().word());
+        }
+        if (added.engine() == ModelFolder.Engine.PYTHON) {
+            PackagedModel.addCode(folder, added.pythonSource());
+            files.write(
+                    Location.of(folder.resolve(ModelFolder.CARD)),
+                    out -> out.write(added.card().json()));
+        } else {
+            copy(Location.of(added.path()), folder, files);
+        }
+        PackagedModel.addMlflowDescription(folder, added.card(), Optional.empty());
+    }
+
+    /** Returns its name in the cache. Versions keep their own copies there, since each of them needs its code. */
+    private String add(Location source, FlowCutConfig settings, FileSystem files) {
+        Sha256 digest = new Sha256();
+        Consumer<Location> read = file -> digest.text(Sha256.of(files, file, _ -> {}));
+        if (files.isFolder(source)) {
+            files.walk(source, file -> read.accept(file.location()));
+        } else {
+            read.accept(source);
+        }
+        String inCache = "registered-" + digest.hex().substring(0, DIGEST_DIGITS);
+        HubModels hub = new HubModels(() -> new HuggingFaceHub(HubOptions.of(environment())), "main", (_, _, _) -> {});
+        new ModelAdder(settings.models().open(), files, ModelsCommand.trial(settings), hub)
+                .add(new ModelAdder.Request(
+                        model,
+                        Optional.empty(),
+                        Optional.of(inCache),
+                        Optional.empty(),
+                        List.of(),
+                        /* force= */ false,
+                        /* replace= */ false));
+        return inCache;
+    }
+
+    private static void copy(Location source, Path folder, FileSystem files) {
+        files.walk(source, file -> {
+            String path = file.location().in(source);
+            if (!("/" + path).contains("/.")) {
+                files.copy(file.location(), Location.of(folder.resolve(path)));
+            }
+        });
+    }
+
+    private Contest hold(Contest contest, Path folder, FlowCutConfig settings, Storage storage) {
+        if (!contest.obstacle().isEmpty()) {
+            return contest;
+        }
+        if (data.isEmpty()) {
+            return contest.preventedBy("no --data was given to compare the two on");
+        }
+        ModelsConfig models = settings.models();
+        try (ModelRuntime runtime = new ModelRuntime(models.open(), models.device(), models.threads());
+                AssembledDataset dataset =
+                        AssembledDataset.open(JobOutput.of(data.get()).uri(), storage)) {
+            Networks networks = Networks.of(runtime, Architectures.TRAINABLE, storage.files(), models.inPython());
+            Function<String, ScoredModel> scored =
+                    place -> ScoredModel.of(ModelPaths.labellingWith(place, settings, storage), networks);
+            Function<String, TrainingVideos> learned =
+                    place -> TrainingVideos.of(place, models.open(), storage.files());
+            return new ModelValidation(dataset, storage, learned.apply(folder.toString()), () -> {})
+                    .compare(
+                            scored.apply(folder.toString()),
+                            scored.apply(contest.folder()),
+                            learned.apply(contest.folder()),
+                            contest);
+        } finally {
+            PythonModels.unloadUnused();
+        }
+    }
+}
