@@ -42,6 +42,9 @@ if TYPE_CHECKING:
 # FlowCut skips what comes before this line, such as the output of a wrapper script.
 GREETING = b"\nflowcut-host\n"
 
+# The working directory of a trainer, and of a model that it has trained. It is removed with this file.
+WORKING = Path(__file__).with_name("working")
+
 PR_SET_PDEATHSIG = 1
 PR_SET_CHILD_SUBREAPER = 36
 
@@ -93,15 +96,8 @@ class Model:
         # The line that is blamed for a wrong result, which has no traceback.
         self.place = self.file
 
-    def execute(self, own_directory: bool, weights: str = "") -> types.ModuleType:
-        """A directory of its own has links to the weights and to the model's files. Nothing is imported from it."""
-        directory = self.folder
-        if own_directory:
-            directory = Path(__file__).with_name("working")
-            directory.mkdir()
-            entries = [*self.folder.iterdir(), *(Path(weights).iterdir() if weights else ())]
-            for name, entry in {entry.name: entry for entry in entries}.items():
-                (directory / name).symlink_to(entry)
+    def execute(self, directory: Path) -> types.ModuleType:
+        """Nothing is imported from the working directory, unless that is the model's own folder."""
         os.chdir(directory)
         sys.path.insert(0, str(self.folder))
         sys.argv = [self.file]
@@ -180,8 +176,14 @@ class Detector(Model):
         # It is imported here, so that its absence is reported like that of any other package.
         import numpy  # noqa: F401
 
-        with refusing_pickles() if self.weights else contextlib.nullcontext():
-            return self.call_load(self.execute(bool(self.weights), self.weights), device, may_use_cpu, words)
+        if not self.weights:
+            return self.call_load(self.execute(self.folder), device, may_use_cpu, words)
+        WORKING.mkdir()
+        entries = [*self.folder.iterdir(), *Path(self.weights).iterdir()]
+        for name, entry in {entry.name: entry for entry in entries}.items():
+            (WORKING / name).symlink_to(entry)
+        with refusing_pickles():
+            return self.call_load(self.execute(WORKING), device, may_use_cpu, words)
 
     def call_load(self, module: types.ModuleType, device: str, may_use_cpu: bool, words: list[str]) -> dict[str, Any]:
         declared = getattr(module, "CLASSES", None)

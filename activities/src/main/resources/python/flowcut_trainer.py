@@ -17,7 +17,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any, BinaryIO
 
-from flowcut_host import Model, attempt, main, open_pipes, torch_cannot_use
+from flowcut_host import WORKING, Model, attempt, main, open_pipes, torch_cannot_use
 from flowcut_results import ContractError
 
 FORMATS = ("yolo", "yolo-boxes", "coco", "ytvis-frames")
@@ -55,7 +55,8 @@ class Run:
 
 class Trainer(Model):
     def check(self) -> dict[str, Any]:
-        module = self.execute(own_directory=True)
+        # Libraries write into the working directory, which would change the digest of the trainer's own folder.
+        module = self.execute(shutil.copytree(self.folder, WORKING))
         if not callable(getattr(module, "train", None)):
             raise ContractError("it has no function train(data, out, run)")
         declared = getattr(module, "FORMAT", None)

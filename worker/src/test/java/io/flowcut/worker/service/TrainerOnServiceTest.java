@@ -119,7 +119,9 @@ class TrainerOnServiceTest {
             Cluster.eventually(() -> assertThat(lossSteps(mlflow))
                     .as("the curve while it trains")
                     .contains(1L, 2L));
-            cluster.await(job, status -> status.done() == 3);
+            cluster.await(
+                    job,
+                    status -> status.work() != null && status.work().inWords().contains("3 steps trained"));
             ProcessHandle.of(python).orElseThrow().destroyForcibly();
 
             List<Long> afterCrash = awaitHeld(6);

@@ -148,17 +148,21 @@ public record PackagedModel(FileSystem files, Location folder, ModelCard card) {
         return new ModelFolder(Path.of(card.name()), card, engine);
     }
 
-    /** A copy of its network's folder on this machine. The digest is checked when the network is loaded. */
+    /** A verified copy of its network's folder on this machine. */
     public Path localNetwork(Scratch scratch) {
         return local(scratch, Sha256.of(card.json()), copy -> {
             files.list(folder, file -> {
-                if (!file.folder()) {
-                    files.copy(file.location(), copy.resolve(file.location().name()));
+                String name = file.location().name();
+                if (!file.folder() && (name.equals(card.file()) || name.endsWith(".json"))) {
+                    files.copy(file.location(), copy.resolve(name));
                 }
             });
             ModelFolder copied = ModelFolder.open(copy.path().orElseThrow());
-            if (!copied.card().equals(card) || !copied.actualDigest().equals(copied.digest())) {
-                throw FlowCutException.storage(folder, "the model is damaged, or was replaced while it was read", null);
+            if (!copied.card().equals(card)) {
+                throw FlowCutException.storage(folder, "the model was replaced while it was read", null);
+            }
+            if (!copied.actualDigest().equals(copied.digest())) {
+                throw missingModel(folder.resolve(card.file()), "its SHA-256 is not the one in " + ModelFolder.CARD);
             }
         });
     }

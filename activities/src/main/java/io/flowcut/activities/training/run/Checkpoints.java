@@ -41,6 +41,9 @@ final class Checkpoints {
     /** Limits the requests for a checkpoint. A training that has rested for longer than so many others, and loses a file, begins its round again. */
     private static final int TRAININGS_ASKED = 32;
 
+    /** A smaller file of a user's trainer, such as an empty one, may be the same object as some result of another job. It is left to the garbage collection. */
+    private static final long SMALL_FILE = 1024;
+
     private static final Logger log = LoggerFactory.getLogger(Checkpoints.class);
 
     /**
@@ -55,9 +58,11 @@ final class Checkpoints {
     private final ArtifactStore store;
     private final String key;
     private final String startKey;
+    private final long smallestDeleted;
     private Optional<ArtifactRef> last;
 
-    private Checkpoints(ArtifactStore store, StepKey training) {
+    private Checkpoints(ArtifactStore store, StepKey training, long smallestDeleted) {
+        this.smallestDeleted = smallestDeleted;
         this.store = store;
         key = training.hex() + ".checkpoint";
         startKey = training.hex() + ".start";
@@ -74,7 +79,8 @@ final class Checkpoints {
                         .input("round " + round.start().round())
                         .input(trainer.sha256())
                         .input(trainer.params())
-                        .input(round.output()));
+                        .input(round.output()),
+                SMALL_FILE);
     }
 
     /** @param weights digest of the weights to start from, which the settings only name */
@@ -88,7 +94,7 @@ final class Checkpoints {
                 .config(config.augmentation());
         StepKey started = weights.map(named::input).orElse(named);
         return new Checkpoints(
-                store, shippedWeights(config.network()).map(started::input).orElse(started));
+                store, shippedWeights(config.network()).map(started::input).orElse(started), /* smallestDeleted= */ 0);
     }
 
     /** Identifies the shipped networks that the model is built on, if any. A model that is fine-tuned brings its own backbone. */
@@ -199,7 +205,9 @@ final class Checkpoints {
         }
         Set<String> needed = neededByOthers();
         parts(present).forEach(part -> needed.add(part.sha256()));
-        Stream.concat(gone.files().stream().map(StoredFile::artifact), gone.curve().stream())
+        Stream.concat(
+                        gone.files().stream().map(StoredFile::artifact).filter(file -> file.size() >= smallestDeleted),
+                        gone.curve().stream())
                 .filter(part -> needed.add(part.sha256()))
                 .forEach(store::delete);
         store.delete(old);

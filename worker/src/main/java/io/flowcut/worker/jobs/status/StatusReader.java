@@ -322,7 +322,12 @@ public final class StatusReader {
         // Its workflow only knows of finished legs.
         Optional<LegHeartbeat> leg = trainingHeartbeat(execution);
         Optional<StepReport> last = leg.flatMap(LegHeartbeat::report).or(progress::report);
-        count("steps", last.map(StepReport::step).orElse(progress.step()), progress.steps(), perSecond(last));
+        long steps = last.map(StepReport::step).orElse(progress.step());
+        count("steps", steps, progress.steps(), perSecond(last));
+        if (progress.steps() == 0 && steps > 0) {
+            // Only a user's trainer knows how many steps it will take.
+            work = new Work("steps trained", steps, 0);
+        }
         training = training(
                 progress.round(),
                 progress.rounds(),
