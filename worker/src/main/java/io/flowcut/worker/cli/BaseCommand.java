@@ -123,8 +123,10 @@ abstract class BaseCommand implements Callable<Integer> {
                 "--prompts-step",
                 "--prompts-format");
         RegisteredModels registry = new RegisteredModels(environment());
+        // A file may be a part of a trained model's folder, which needs no cache.
+        FlowCutConfig cached = new ModelFiles(ModelPaths.withFolders(given), environment()).withCachedModel();
         // This comes first, so that no code is run which the registry has sent.
-        FlowCutConfig allowed = PythonPinning.allowNamed(ModelPaths.withFolders(given), store);
+        FlowCutConfig allowed = PythonPinning.allowNamed(ModelPaths.withFolders(cached), store);
         FlowCutConfig fetched =
                 registry.forLabelling(allowed, model -> fetch(registry, model, store.apply(given.storage())));
         return UnknownClasses.cover(ModelPaths.resolve(fetched, store), this::note);

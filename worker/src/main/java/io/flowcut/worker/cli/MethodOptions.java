@@ -20,7 +20,7 @@ final class MethodOptions {
             paramLabel = "MODEL",
             description =
                     "Label every object that a detector recognises, whether or not it moves. MODEL is a pretrained detector"
-                            + " such as detr-resnet-50, a Python file, a folder with model.py, a model from flowcut train, or models:/NAME@ALIAS. Use"
+                            + " such as detr-resnet-50, a .py, .onnx or .pt file, a folder with model.py, a model from flowcut train, or models:/NAME@ALIAS. Use"
                             + " --classes to filter its classes or to give it text prompts. Detectors are trained on human annotations.")
     private Optional<String> detector = Optional.empty();
 
@@ -139,7 +139,7 @@ final class MethodOptions {
     private static boolean liesHere(String name) {
         Path path = Path.of(name);
         if (!Files.isDirectory(path)) {
-            return name.equals(ModelDescription.GRAPH) || (name.endsWith(".py") && Files.exists(path));
+            return name.equals(ModelDescription.GRAPH) || (name.matches(".*\\.(py|onnx|pt)") && Files.exists(path));
         }
         return !TransformersConfig.isCheckpoint(path)
                 || Stream.of(ModelFolder.CARD, ModelDescription.FILE, PythonSource.MAIN)

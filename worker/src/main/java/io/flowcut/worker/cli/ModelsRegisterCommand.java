@@ -2,20 +2,15 @@ package io.flowcut.worker.cli;
 
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
-import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.models.Architectures;
-import io.flowcut.activities.models.hub.HubOptions;
-import io.flowcut.activities.models.hub.HuggingFaceHub;
 import io.flowcut.activities.models.python.PythonModels;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.models.store.ModelFolder;
 import io.flowcut.activities.models.store.PackagedModel;
-import io.flowcut.activities.models.store.install.HubModels;
-import io.flowcut.activities.models.store.install.ModelAdder;
 import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.models.trained.TrainingVideos;
 import io.flowcut.activities.propose.api.Networks;
@@ -38,7 +33,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -64,8 +58,6 @@ import picocli.CommandLine.Parameters;
             "  flowcut models register best.pt --name forklifts --data out/dataset"
         })
 final class ModelsRegisterCommand extends BaseCommand {
-
-    private static final int DIGEST_DIGITS = 12;
 
     @Parameters(
             paramLabel = "MODEL",
@@ -127,7 +119,8 @@ final class ModelsRegisterCommand extends BaseCommand {
             copy(source, folder, files);
             return;
         }
-        ModelFolder added = cache.find(cache.names().contains(model) ? model : add(source, settings, files));
+        ModelFolder added = cache.find(
+                cache.names().contains(model) ? model : new ModelFiles(settings, environment()).add(source, files));
         if (added.card().kind() != ModelCard.Kind.DETECTOR) {
             throw FlowCutException.missingModel(
                     model, "not a detector; its kind is " + added.card().kind().word());
@@ -141,29 +134,6 @@ final class ModelsRegisterCommand extends BaseCommand {
             copy(Location.of(added.path()), folder, files);
         }
         PackagedModel.addMlflowDescription(folder, added.card(), Optional.empty());
-    }
-
-    /** Returns its name in the cache. Versions keep their own copies there, since each of them needs its code. */
-    private String add(Location source, FlowCutConfig settings, FileSystem files) {
-        Sha256 digest = new Sha256();
-        Consumer<Location> read = file -> digest.text(Sha256.of(files, file, _ -> {}));
-        if (files.isFolder(source)) {
-            files.walk(source, file -> read.accept(file.location()));
-        } else {
-            read.accept(source);
-        }
-        String inCache = "registered-" + digest.hex().substring(0, DIGEST_DIGITS);
-        HubModels hub = new HubModels(() -> new HuggingFaceHub(HubOptions.of(environment())), "main", (_, _, _) -> {});
-        new ModelAdder(settings.models().open(), files, ModelsCommand.trial(settings), hub)
-                .add(new ModelAdder.Request(
-                        model,
-                        Optional.empty(),
-                        Optional.of(inCache),
-                        Optional.empty(),
-                        List.of(),
-                        /* force= */ false,
-                        /* replace= */ false));
-        return inCache;
     }
 
     private static void copy(Location source, Path folder, FileSystem files) {

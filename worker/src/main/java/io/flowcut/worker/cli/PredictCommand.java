@@ -31,7 +31,7 @@ final class PredictCommand extends LabelCommand {
             paramLabel = "MODEL",
             required = true,
             description =
-                    "The model: a folder that flowcut train wrote, s3://bucket/prefix, a Python file, a name in the model cache, or"
+                    "The model: a folder that flowcut train wrote, s3://bucket/prefix, a .py, .onnx or .pt file, a name in the model cache, or"
                             + " models:/NAME@ALIAS, models:/NAME/VERSION or models:/NAME/latest in MLflow's registry.")
     private String model;
 

@@ -9,6 +9,7 @@ import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.worker.service.StandardPipeline;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +68,9 @@ class TrainerExamplesTest extends CommandTest {
                 .hasSize(2);
         assertThat(runs.toString())
                 .contains("trainer.params.epochs", "trainer.sha256", "train/seg_loss", "ultralytics 8.");
+        Files.copy(folder.resolve("yolo/model/detector.onnx"), folder.resolve("exported.onnx"));
+        command("predict ./labels/frames/seed5-00000 --model ./exported.onnx --out ./exported");
+        assertThat(json("exported/run.json").get("labelledBy").asText()).startsWith("detector exported-");
         for (int version = 1; version <= 4; version++) {
             command("predict ./labels/frames/seed5-00000 --model models:/" + NAME + "/" + version + " --out ./"
                     + version);

@@ -3,6 +3,7 @@ package io.flowcut.worker.cli;
 import static io.flowcut.activities.testing.PythonModelFiles.noted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.PythonModelFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,6 +82,10 @@ class TrainerTest extends CommandTest {
                 .as("%s", err)
                 .isZero();
         assertThat(area("predicted")).isEqualTo(400);
+        Path photograph =
+                FileTree.files(folder.resolve("labels/frames/seed5-00000")).getFirst();
+        succeed("predict", photograph.toString(), "--model", path("training/model"), "--out", path("photograph"));
+        assertThat(area("photograph")).isEqualTo(400);
 
         assertThat(train("--param", "steps=4", "--param", "side=20")).isZero();
         assertThat(starts())

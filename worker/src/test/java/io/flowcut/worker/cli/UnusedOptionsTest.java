@@ -43,6 +43,8 @@ class UnusedOptionsTest extends CommandTest {
             self-train . --out=./o --learn-from=.
             predict . --out=./o --model=m --learn-from=.
             predict . --out=./o --model=m --detector=d
+            train --data=. --out=./o --trainer=own --preset=scene
+            self-train . --out=./o --trainer=own --scene
             train --data=. --out=./o --priority=1
             train --data=. --out=./o --fairness-key=team
             status --watch
@@ -74,8 +76,8 @@ class UnusedOptionsTest extends CommandTest {
             --again --append --approve --benchmark --centres --channel --class --clips --clusters --common --config --confirm --cores --count
             --data --debug --detach --dry-run --examples --force --forget --format --fps --frames --from --gt --gt-class --gt-first-frame --help
             --ignore --into --kind --layout --make-current --markdown --masks --measured --model --name --objects --older-than --out --overwrite
-            --pred --pred-first-frame --preview --price --prompts --queues --quiet --region --register --rounds --sample --scene --seconds --seed
-            --serve --settings --sha256 --size --slice --temporal --unlike --until-idle --version --video --videos --workers --year
+            --param --pred --pred-first-frame --preview --price --prompts --queues --quiet --region --register --rounds --sample --seconds --seed
+            --serve --settings --sha256 --size --slice --temporal --trainer --unlike --until-idle --version --video --videos --workers --year
             """;
 
     private static String lastOption(String line) {
