@@ -23,7 +23,7 @@ sys.path.insert(0, str(RESOURCES))
 import numpy as np
 import torch
 import transformers as tf
-from flowcut_host import Model
+from flowcut_host import Detector
 from flowcut_results import Batch
 from transformers.models.owlv2 import modeling_owlv2
 from ultralytics import YOLO
@@ -35,7 +35,9 @@ IMAGES = list(np.random.default_rng(0).integers(0, 256, (2, 96, 160, 3), np.uint
 
 def adapter(name, folder):
     os.chdir(folder)
-    return runpy.run_path(str(RESOURCES / "adapters" / name))
+    file = RESOURCES / "adapters" / name
+    # That of Ultralytics reads its checkpoint from its own folder.
+    return runpy.run_path(str(shutil.copy(file, folder / "model.py") if name.startswith("ultralytics") else file))
 
 
 def assert_accepted(results):
@@ -164,7 +166,7 @@ def yolo_keeps_every_detection_of_a_crowded_batch_however_long_nms_takes():
 def a_pytorch_without_a_gpu_takes_the_cpu_only_if_the_device_was_left_open():
     folder = shutil.copytree(CHECKPOINTS / "yolos", FOLDER / "yolos")
     file = shutil.copy(RESOURCES / "adapters/transformers_detection.py", folder / "model.py")
-    model = Model({"folder": folder, "file": str(file), "oneFile": False, "floor": 0.05})
+    model = Detector({"folder": folder, "file": str(file), "oneFile": False, "floor": 0.05, "weights": ""})
     assert model.load("cuda:99", True, [])["device"] == "cpu"
     with unittest.TestCase().assertRaises((AssertionError, RuntimeError)):
         model.load("cuda:99", False, [])

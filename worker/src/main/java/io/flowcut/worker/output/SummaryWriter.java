@@ -198,7 +198,10 @@ final class SummaryWriter {
                 facts.duplicateRows(),
                 leftOut,
                 () -> Streams.stream(labelled).map(described).iterator(),
-                ConfigSchema.sections(ConfigSchema.keys(config)));
+                // A trainer has no part in any labels, and its parameters are the user's own text.
+                ConfigSchema.sections(ConfigSchema.keys(config).stream()
+                        .filter(key -> !key.section().equals("trainer"))
+                        .toList()));
     }
 
     /** A result names only the first ones. */

@@ -35,7 +35,7 @@ class DavisTermsTest extends CommandTest {
 
         succeed("label", second, "--out", path("out"), "--append");
         assertThat(err.toString() + out).contains(TERMS);
-        assertThat(text("out/run.json")).contains(TERMS, "flowcut-davis-objectness", "flowcut-davis-fusion");
+        assertThat(text("out/run.json")).contains(TERMS, "davis and flowcut");
         assertThat(text("out/report.html")).contains(TERMS);
         assertThat(json("out/annotations.json").at("/info/terms").asText()).contains(TERMS);
 

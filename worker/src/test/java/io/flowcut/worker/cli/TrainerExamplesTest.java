@@ -57,7 +57,8 @@ class TrainerExamplesTest extends CommandTest {
 
         JsonNode entered = command("models register ./yolo/model/best.pt --data ./data --name " + NAME);
         assertThat(entered.at("/registered/0").asText()).isEqualTo("models:/" + NAME + "/3");
-        assertThat(entered.at("/contest/segments").asInt()).isEqualTo(5);
+        assertThat(entered.at("/contest/segments").asInt())
+                .isEqualTo(json("data/statistics.json").at("/val/segments").asInt());
 
         JsonNode uncompared = command("models register ./yolo/model/detector.onnx --name " + NAME);
         assertThat(uncompared.get("warnings").toString()).contains("no --data was given");

@@ -33,16 +33,10 @@ public record DetectorFactory() implements Proposer.Factory {
     @Override
     public String label(PipelineConfig config) {
         DetectorConfig detector = config.detector();
-        // Every training run names its folder alike.
-        boolean isTrained = detector.model().endsWith("/model");
         String version = detector.python()
                 .map(python -> " (SHA-256 " + detector.sha256() + "; " + python.packages() + ")")
                 .orElse("");
-        return name() + " "
-                + (isTrained
-                        ? ModelNames.of(detector.model())
-                        : ModelNames.registered(detector.model()).orElseGet(detector::name))
-                + version;
+        return name() + " " + ModelNames.registered(detector.model()).orElseGet(detector::name) + version;
     }
 
     @Override

@@ -192,7 +192,7 @@ class AdaptersTest {
         assertThatThrownBy(() -> add(checkpoints.resolve("sam3"), plain))
                 .hasMessageContaining(plain.executable() + " -m pip install transformers torch torchvision");
         assertThatThrownBy(() -> add(checkpoints.resolve("yolo11n.pt"), plain))
-                .hasMessageEndingWith(" -m pip install ultralytics");
+                .hasMessageEndingWith(" -m pip install ultralytics onnx");
         assertThat(cache().names()).isEmpty();
     }
 
