@@ -11,6 +11,7 @@ import io.flowcut.worker.service.StandardPipeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class TrainerExamplesTest extends CommandTest {
 
-    private static final String NAME = "trainer-examples";
+    private final String name = "examples-" + UUID.randomUUID();
 
     private JsonNode command(String line) throws IOException {
         out.getBuffer().setLength(0);
@@ -36,7 +37,7 @@ class TrainerExamplesTest extends CommandTest {
                 Tracking.URI_VARIABLE,
                 mlflow.uri(),
                 Tracking.EXPERIMENT_VARIABLE,
-                NAME,
+                name,
                 "FLOWCUT_MODELS_CACHE",
                 path("cache"),
                 "FLOWCUT_MODELS_PYTHON",
@@ -44,7 +45,7 @@ class TrainerExamplesTest extends CommandTest {
         pipeline = new StandardPipeline(environment);
         succeed("generate", "--clips=2", "--seed=5", "--frames=6", "--size=96x64", "--out", path("labels"));
         succeed("dataset", "assemble", path("labels"), "--out", path("data"));
-        String train = "train --data ./data --register " + NAME + " --trainer ";
+        String train = "train --data ./data --register " + name + " --trainer ";
 
         JsonNode yolo =
                 command(train + "yolo11n-seg.yaml --out ./yolo --param epochs=2 --param imgsz=64 --param batch=3");
@@ -55,17 +56,17 @@ class TrainerExamplesTest extends CommandTest {
         JsonNode own = command(train + "../docs/examples/torch_trainer.py --out ./own --param epochs=3");
         assertThat(own.at("/contest/championVersion").asText()).isEqualTo("1");
 
-        JsonNode entered = command("models register ./yolo/model/best.pt --data ./data --name " + NAME);
-        assertThat(entered.at("/registered/0").asText()).isEqualTo("models:/" + NAME + "/3");
+        JsonNode entered = command("models register ./yolo/model/best.pt --data ./data --name " + name);
+        assertThat(entered.at("/registered/0").asText()).isEqualTo("models:/" + name + "/3");
         assertThat(entered.at("/contest/segments").asInt())
                 .isEqualTo(json("data/statistics.json").at("/val/segments").asInt());
 
-        JsonNode uncompared = command("models register ./yolo/model/detector.onnx --name " + NAME);
+        JsonNode uncompared = command("models register ./yolo/model/detector.onnx --name " + name);
         assertThat(uncompared.get("warnings").toString()).contains("no --data was given");
 
-        JsonNode runs = mlflow.runs(NAME);
+        JsonNode runs = mlflow.runs(name);
         assertThat(runs.findValuesAsText("run_name"))
-                .filteredOn(name -> name.startsWith("train"))
+                .filteredOn(run -> run.startsWith("train"))
                 .hasSize(2);
         assertThat(runs.toString())
                 .contains("trainer.params.epochs", "trainer.sha256", "train/seg_loss", "ultralytics 8.");
@@ -73,9 +74,9 @@ class TrainerExamplesTest extends CommandTest {
         command("predict ./labels/frames/seed5-00000 --model ./exported.onnx --out ./exported");
         assertThat(json("exported/run.json").get("labelledBy").asText()).startsWith("detector exported-");
         for (int version = 1; version <= 4; version++) {
-            command("predict ./labels/frames/seed5-00000 --model models:/" + NAME + "/" + version + " --out ./"
+            command("predict ./labels/frames/seed5-00000 --model models:/" + name + "/" + version + " --out ./"
                     + version);
-            assertThat(json(version + "/run.json").get("labelledBy").asText()).contains(NAME + " version " + version);
+            assertThat(json(version + "/run.json").get("labelledBy").asText()).contains(name + " version " + version);
         }
     }
 }
