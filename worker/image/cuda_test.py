@@ -69,6 +69,16 @@ class CudaImageTest(unittest.TestCase):
             """
         self.assertIn("ultralytics 8.", self.shell(commands, image="python"))
 
+    def test_the_image_with_python_trains_with_ultralytics_and_runs_the_model(self):
+        commands = """
+            flowcut generate --clips 2 --frames 6 --size 96x64 --out clips
+            flowcut dataset assemble clips --out data
+            flowcut train --data data --trainer yolo11n-seg.yaml --param epochs=1 --param imgsz=64 --quiet --out own
+            test -s own/model/detector.onnx
+            flowcut predict clips/frames --model own --quiet --out predicted
+            """
+        self.shell(commands, image="python")
+
     def test_the_test_of_a_gpu_fails_without_one_and_a_worker_that_needs_one_does_not_start(self):
         said = self.shell("""
             flowcut doctor --benchmark --set models.device=gpu || echo "doctor $?"

@@ -28,6 +28,7 @@ final class TrainerLog {
     private final Set<String> notFinite = new HashSet<>();
     private Optional<String> divergence;
     private Optional<Curve.Point> first = Optional.empty();
+    private boolean changed;
     private long step;
     private double loss;
     private double seconds;
@@ -43,6 +44,7 @@ final class TrainerLog {
     }
 
     void add(PythonTrainer.Logged logged) {
+        changed = true;
         Map<String, Double> values = new HashMap<>();
         logged.metrics().forEach((name, value) -> values.put(allowed(name), value));
         Curve.Point point = new Curve.Point(logged.step(), System.currentTimeMillis(), values);
@@ -90,13 +92,14 @@ final class TrainerLog {
     }
 
     boolean hasUnstored() {
-        return !unstored.isEmpty() || divergence.isPresent();
+        return changed;
     }
 
     /** Returns the points that are not stored yet, and forgets them. */
     List<Curve.Point> takeUnstored() {
         List<Curve.Point> points = List.copyOf(unstored);
         unstored.clear();
+        changed = false;
         return points;
     }
 

@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -221,13 +222,12 @@ public record TrainerRunner(Storage storage, PythonModels models, Duration lastS
         /** How it has ended is left to the caller. */
         private static boolean hasEnded(CompletableFuture<String> ended, Duration patience) {
             try {
-                return ended.handle((_, _) -> true)
-                        .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS)
-                        .get();
+                ended.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+                return true;
             } catch (InterruptedException e) {
                 throw StepStoppedException.interrupted();
-            } catch (ExecutionException e) {
-                throw Failures.causeOf(e);
+            } catch (ExecutionException | TimeoutException _) {
+                return ended.isDone();
             }
         }
 
