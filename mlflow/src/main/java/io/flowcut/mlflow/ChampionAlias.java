@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a new version becomes the champion. That takes a higher score than the present champion has on the same validation segments: in
- * the training's contest, or in its own validation. The decision is made when the outbox is sent, which may be late or for a second time.
+ * Decides whether a new version becomes the champion. That takes a higher score than the present champion has on the same validation segments, in
+ * the training's contest or in its own validation, and no clear loss of a class or a group. The decision is made when the outbox is sent, which may be late or for a second time.
  */
 final class ChampionAlias {
     static final String NAME = "champion";
@@ -31,6 +31,9 @@ final class ChampionAlias {
     private static final String PROMOTED = "promoted";
     private static final String NOT_BETTER = "notBetter";
     private static final String NOT_COMPARED = "notCompared";
+
+    /** A first version with a lower score is of no use to the programs that ask for the alias. */
+    private static final double LEAST_VALUE = 0.1;
 
     /** Begins the paragraph of a run's description that has the decision. */
     private static final String PARAGRAPH = "\n\n**Champion:** ";
@@ -107,6 +110,17 @@ final class ChampionAlias {
                     /* warns= */ true);
         }
         Optional<JsonNode> present = present();
+        if (present.isEmpty()
+                && model.value().filter(value -> value < LEAST_VALUE).isPresent()) {
+            String reason = String.format(
+                    Locale.ROOT,
+                    "%s has learned next to nothing, with an %s of %.1f, and does not become @%s",
+                    uri(version),
+                    shortName(model.figure()),
+                    100 * model.value().get(),
+                    NAME);
+            return new Decision(NOT_BETTER, reason, /* warns= */ true);
+        }
         if (present.isEmpty()) {
             return new Decision(PROMOTED, moves(version) + ", since there was no champion", /* warns= */ false);
         }
@@ -144,8 +158,9 @@ final class ChampionAlias {
         return Optional.ofNullable(champion.get(VALUE_TAG))
                 .filter(any -> model.figure().equals(champion.get(FIGURE_TAG))
                         && model.judgedOn().equals(champion.get(JUDGED_ON_TAG)))
-                .flatMap(toBeat ->
-                        model.value().map(value -> new ContestTags.Scores(value, Double.parseDouble(toBeat))));
+                .flatMap(toBeat -> model.value()
+                        .map(value -> new ContestTags.Scores(
+                                value, Double.parseDouble(toBeat), PartTags.loss(champion, model.tags()))));
     }
 
     /** A self-training registers each of its rounds, as a rule without validation videos, and its result is the last one. */
@@ -162,13 +177,21 @@ final class ChampionAlias {
                 Locale.ROOT,
                 ": on the same validation videos, version %s has an %s of %.1f, and version %s of %.1f",
                 version,
-                figure.replaceFirst(".*/", ""),
+                shortName(figure),
                 100 * scores.model(),
                 champion,
                 100 * scores.champion());
+        if (!scores.loss().isEmpty()) {
+            String loss = ", since version " + version + " clearly loses " + scores.loss();
+            return new Decision(NOT_BETTER, stays(champion) + loss + both, /* warns= */ true);
+        }
         return scores.model() > scores.champion()
                 ? new Decision(PROMOTED, moves(version) + both, /* warns= */ false)
                 : new Decision(NOT_BETTER, stays(champion) + both, /* warns= */ false);
+    }
+
+    private static String shortName(String figure) {
+        return figure.replaceFirst(".*/", "");
     }
 
     private Decision notCompared(String champion, String version, String obstacle) {

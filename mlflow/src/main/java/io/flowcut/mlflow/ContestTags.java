@@ -20,14 +20,20 @@ public record ContestTags(String champion, long createdMillis, Optional<Scores> 
     private static final String CHAMPION_AP = "flowcut.contest.championAP";
     private static final String OBSTACLE = "flowcut.contest.obstacle";
 
-    /** Those of the new model and of the champion on the same segments. */
-    public record Scores(double model, double champion) {}
+    private static final String LOSS = "flowcut.contest.loss";
+
+    /**
+     * Those of the new model and of the champion on the same segments.
+     *
+     * @param loss names the classes and groups that the new model clearly loses; else empty
+     */
+    public record Scores(double model, double champion, String loss) {}
 
     public Map<String, String> tags() {
         Map<String, String> tags =
                 new HashMap<>(Map.of(CHAMPION, champion, CREATED, Long.toString(createdMillis), OBSTACLE, obstacle));
-        scores.ifPresent(both ->
-                tags.putAll(Map.of(AP, Double.toString(both.model()), CHAMPION_AP, Double.toString(both.champion()))));
+        scores.ifPresent(both -> tags.putAll(Map.of(
+                AP, Double.toString(both.model()), CHAMPION_AP, Double.toString(both.champion()), LOSS, both.loss())));
         tags.values().removeIf(String::isEmpty);
         return tags;
     }
@@ -35,7 +41,10 @@ public record ContestTags(String champion, long createdMillis, Optional<Scores> 
     /** Empty where the training knew of no champion. */
     static Optional<ContestTags> in(Map<String, String> tags) {
         Optional<Scores> scores = Optional.ofNullable(tags.get(AP))
-                .map(ap -> new Scores(Double.parseDouble(ap), Double.parseDouble(tags.getOrDefault(CHAMPION_AP, ap))));
+                .map(ap -> new Scores(
+                        Double.parseDouble(ap),
+                        Double.parseDouble(tags.getOrDefault(CHAMPION_AP, ap)),
+                        tags.getOrDefault(LOSS, "")));
         return Optional.ofNullable(tags.get(CREATED))
                 .map(created -> new ContestTags(
                         tags.getOrDefault(CHAMPION, ""),

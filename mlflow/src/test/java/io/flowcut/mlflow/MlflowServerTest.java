@@ -251,11 +251,15 @@ class MlflowServerTest {
     }
 
     private static Map<String, String> contest(String name, double ap, double ofChampion) {
+        return contest(name, ap, ofChampion, "");
+    }
+
+    private static Map<String, String> contest(String name, double ap, double ofChampion, String loss) {
         ModelVersion champion = tracking("any").champion(name).orElseThrow();
         return new ContestTags(
                         champion.version(),
                         champion.createdMillis(),
-                        Optional.of(new ContestTags.Scores(ap, ofChampion)),
+                        Optional.of(new ContestTags.Scores(ap, ofChampion, loss)),
                         "")
                 .tags();
     }
@@ -301,6 +305,32 @@ class MlflowServerTest {
                 .containsEntry(
                         "mlflow.note.content",
                         "Mine.\n\n**Champion:** models:/weekly@champion is now version 3: on the same validation videos, version 3 has an AP of 97.0, and version 1 of 65.0.");
+    }
+
+    @Test
+    void neitherAFirstModelThatHasLearnedNothingNorOneThatLosesAClassIsPromoted() throws Exception {
+        assertThat(challenge("a", "strict", Optional.of(0.034), Map.of()).leftOut())
+                .containsExactly(
+                        "models:/strict/1 has learned next to nothing, with an AP of 3.4, and does not become @champion");
+        assertThat(tracking("any").champion("strict")).isEmpty();
+
+        challenge("b", "strict", Optional.of(0.5), Map.of());
+        assertThat(challenge("c", "strict", Optional.of(0.6), contest("strict", 0.6, 0.5, "the class car"))
+                        .leftOut())
+                .singleElement(STRING)
+                .contains("stays version 2, since version 3 clearly loses the class car");
+        assertThat(championOf("strict")).isEqualTo("2");
+    }
+
+    @Test
+    void versionsThatWereTrainedSideBySideAreAlsoComparedInEachClass() {
+        Map<String, String> champion =
+                PartTags.of(Map.of("the class a b", 0.8, "the group c", 0.4), score -> score / 2);
+
+        assertThat(PartTags.loss(champion, PartTags.of(Map.of("the class a b", 0.5, "the group c", 0.9), _ -> 0)))
+                .isEmpty();
+        assertThat(PartTags.loss(champion, PartTags.of(Map.of("the class a b", 0.3, "the group c", 0.9), _ -> 0)))
+                .isEqualTo("the class a b");
     }
 
     @Test

@@ -40,8 +40,9 @@ public final class WorkflowIds {
     /** The content of the manifest counts, and it holds the settings. */
     public static String selection(OpenedSelection opened) {
         OpenedSelection.Choice asked = opened.choice().orElseThrow();
-        return new WorkflowIds(opened.name())
-                .add("manifest", opened.manifest().sha256())
+        WorkflowIds ids = new WorkflowIds(opened.name());
+        asked.model().ifPresent(model -> ids.addRecord("model", model));
+        return ids.add("manifest", opened.manifest().sha256())
                 .add("output", opened.output())
                 .add("clips", asked.clips())
                 .add("seconds", asked.seconds())

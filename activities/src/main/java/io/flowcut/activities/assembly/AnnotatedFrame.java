@@ -53,7 +53,7 @@ record AnnotatedFrame(
                 throw FlowCutException.badInput(
                         file, size + " pixels, but its labels are for " + image.width() + "x" + image.height());
             }
-            Rle mask = label.shape().scaled(across, down).pixels(size.width(), size.height());
+            Rle mask = label.shapeAt(size.width(), size.height()).pixels(size.width(), size.height());
             if (!label.shape().givesMask()) {
                 ignored.add(mask);
             } else if (mask.area() > 0 && seen.add(mask)) {

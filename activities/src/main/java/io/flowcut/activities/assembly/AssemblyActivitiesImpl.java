@@ -17,7 +17,7 @@ public record AssemblyActivitiesImpl(Storage storage) implements AssemblyActivit
     public SegmentSelection selectSegments(SelectRequest request) {
         return ActivityBoundary.call(progress -> {
             if (DatasetFiles.isDataset(storage.files(), Location.of(request.labels()))) {
-                return new AnnotatedSelector(storage, request, progress).process();
+                return AnnotatedSelector.process(storage, request, progress);
             }
             LabelFiles files = new LabelFiles(storage.files());
             return request.config().confirm()

@@ -9,7 +9,6 @@ import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.corrections.CheckedTracks;
-import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.StoredSummary;
@@ -103,16 +102,7 @@ record ConfirmedSelector(ArtifactStore store, LabelFiles files) {
                 VideoEvidence evidence =
                         new ConfirmedFrames(video, sorter, labels.files(), ofVideo).process(writer::add, progress);
                 writer.add(evidence);
-                FrameSize size = new FrameSize(video.width(), video.height());
-                writer.endVideo(
-                        id,
-                        video.uri(),
-                        video.digest(),
-                        video.frames(),
-                        size,
-                        run.labelledBy(video),
-                        video.coverage().ignored(),
-                        null);
+                writer.endVideo(video, run.labelledBy(video));
                 counts = counts.plus(evidence.counts());
                 if (evidence.frames().isEmpty()) {
                     unconfirmed.add(id);

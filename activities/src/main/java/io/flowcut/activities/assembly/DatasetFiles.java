@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Tells an annotated dataset by its files and folders. */
-final class DatasetFiles {
+public final class DatasetFiles {
     private static final Pattern LABELS = Pattern.compile("(?is).*\\.(json|txt|csv|ya?ml|names|xml)");
 
     private DatasetFiles() {}
 
     /** Whether a place may hold such a dataset, and is no output of FlowCut's. */
-    static boolean isDataset(FileSystem files, Location place) {
+    public static boolean isDataset(FileSystem files, Location place) {
         if (!files.isFile(place)) {
             return !isOutput(files, place) && hasLabelFile(files, place);
         }

@@ -5,12 +5,17 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.method.Provenance;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.Placement;
 import io.flowcut.activities.output.Split;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.Membership;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +23,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +65,16 @@ final class DatasetVideos {
 
             @Nullable String split,
             @Nullable Long evidence,
-            @Nullable Boolean background) {
+            @Nullable Boolean background,
+            @Added Membership membership) {
+        IndexedVideo {
+            membership = membership == null ? Membership.DEFAULT : membership;
+        }
+
+        /** The split that its list or its annotated dataset has it in. */
+        Optional<String> givenSplit() {
+            return membership.split().isEmpty() ? Optional.ofNullable(split) : Optional.of(membership.split());
+        }
         /** Whether its labels are those of an annotated dataset, and not FlowCut's. */
         boolean annotated() {
             return labelledBy.has(Provenance.Source.ANNOTATED_DATASET);
@@ -92,6 +108,15 @@ final class DatasetVideos {
 
         boolean isWhole() {
             return range.size() == video().frames();
+        }
+
+        /** The first group that any of its sources has; empty if none has one. */
+        String group() {
+            return sources.stream()
+                    .map(source -> source.video().membership().group())
+                    .filter(group -> !group.isEmpty())
+                    .findFirst()
+                    .orElse("");
         }
 
         /** The video as the first of its sources knows it. */
@@ -132,15 +157,15 @@ final class DatasetVideos {
             sources.sort(order);
             ids.add(sources.get(0).video().videoId());
         }
-        List<Split.Video> videos = new ArrayList<>();
-        selections.forEach((segments, indexed) -> indexed.forEach(video -> videos.add(new Split.Video(
-                video.digest(),
-                video.uri(),
-                video.frames(),
-                /* hasObjects= */ video.background() == null && !expired.test(video),
-                Optional.ofNullable(video.split()),
-                readers.apply(new Source(segments, video))))));
-        Map<String, Placement> placements = split.place(videos);
+        List<Source> flat = new ArrayList<>();
+        selections.forEach((segments, indexed) -> indexed.forEach(video -> flat.add(new Source(segments, video))));
+        Iterator<Placement> inOrder = split.placeEach(flat.stream()
+                        .map(source -> forSplit(source.video(), expired, readers.apply(source)))
+                        .toList())
+                .iterator();
+        Map<Source, Placement> placements = new HashMap<>();
+        flat.forEach(source -> placements.put(source, inOrder.next()));
+
         List<DatasetVideo> all = new ArrayList<>();
         byDigest.forEach((digest, sources) -> {
             IndexedVideo video = sources.get(0).video();
@@ -148,18 +173,24 @@ final class DatasetVideos {
             String id = video.videoId() + suffix;
             String name = id;
             for (String side : List.of(Split.TRAIN, Split.VAL)) {
-                Optional<FrameRange> range =
-                        Objects.requireNonNull(placements.get(video.digest())).range(side, video.frames());
-                if (range.isEmpty()) {
+                Function<Source, Optional<FrameRange>> ranges =
+                        source -> Objects.requireNonNull(placements.get(source)).range(side, video.frames());
+                List<Source> own = sources.stream()
+                        .filter(source -> ranges.apply(source).isPresent())
+                        .toList();
+                if (own.isEmpty()) {
                     continue;
                 }
-                DatasetVideo part = new DatasetVideo(name, id, sources, side.equals(Split.VAL), range.get());
-                if (part.isWhole()
-                        || sources.stream()
-                                .anyMatch(source -> readers.apply(source)
-                                        .framesWithObjects()
-                                        .anyMatch(part::has))) {
-                    all.add(part);
+                FrameRange range = ranges.apply(own.getFirst()).orElseThrow();
+                Supplier<IntStream> frames = () -> own.stream()
+                        .flatMapToInt(source -> readers.apply(source).framesWithObjects())
+                        .filter(frame -> range.first() <= frame && frame < range.end());
+                if (range.size() == video.frames() || frames.get().findAny().isPresent()) {
+                    // The clips that a list has put into another split must not count as part of this one.
+                    FrameRange kept = own.size() < sources.size()
+                            ? FrameRanges.around(frames.get()).orElse(range)
+                            : range;
+                    all.add(new DatasetVideo(name, id, own, side.equals(Split.VAL), kept));
                     do {
                         name += VALIDATION_PART;
                     } while (ids.contains(name));
@@ -168,5 +199,16 @@ final class DatasetVideos {
         });
         all.sort(Comparator.comparing(DatasetVideo::name));
         return all;
+    }
+
+    private static Split.Video forSplit(IndexedVideo video, Predicate<IndexedVideo> expired, Split.Reader reader) {
+        return new Split.Video(
+                video.digest(),
+                video.uri(),
+                video.frames(),
+                /* hasObjects= */ video.background() == null && !expired.test(video),
+                video.givenSplit(),
+                video.membership(),
+                reader);
     }
 }

@@ -10,6 +10,7 @@ import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.output.Split;
 import io.flowcut.activities.video.input.FolderListing;
+import io.flowcut.activities.video.input.SplitNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,8 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.lang3.StringUtils;
@@ -30,8 +29,6 @@ import org.yaml.snakeyaml.error.YAMLException;
 
 /** The split that an annotated dataset states: in its data.yaml, by lists of images, or by the names of its files and folders, in this order. */
 final class GivenSplit {
-    private static final Pattern SIDE =
-            Pattern.compile("(?i)(?:(train|training)|val|valid|validation|(test(?:ing|-dev|-challenge)?))\\d*");
     private static final List<String> KEYS = List.of("train", "val", "valid", "validation", "test");
     private static final List<String> PURPOSES = List.of(Split.TRAIN, Split.VAL, Split.TEST);
     private static final List<String> FOLDERS_OF_LISTS =
@@ -212,10 +209,7 @@ final class GivenSplit {
     }
 
     private static Optional<String> sideIn(Stream<String> words) {
-        return words.map(SIDE::matcher)
-                .filter(Matcher::matches)
-                .map(side -> side.group(1) != null ? Split.TRAIN : side.group(2) != null ? Split.TEST : Split.VAL)
-                .reduce((outer, inner) -> inner);
+        return words.flatMap(word -> SplitNames.of(word).stream()).reduce((outer, inner) -> inner);
     }
 
     List<String> warnings() {

@@ -6,9 +6,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.base.storage.WorkFolder;
-import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.method.Provenance;
-import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.activities.output.LabelFiles;
 import io.flowcut.activities.output.StoredSummary;
@@ -52,7 +50,8 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                 .input(run.videos().stream()
                         .map(video -> video.uri() + " " + Json.text(video.coverage()) + " " + video.stride()
                                 + (video.complete().isEmpty() ? "" : Json.text(video.complete()))
-                                + (video.origin() == null ? "" : " " + run.labelledBy(video)))
+                                + (video.origin() == null ? "" : " " + run.labelledBy(video))
+                                + Json.text(video.membership()))
                         .collect(Collectors.joining("\n")))
                 .input("gap " + config.maxGap() + ", iou " + config.minIou() + ", score " + config.minScore()
                         + ", area " + config.minArea() + (config.pairsOnly() ? ", pairs only" : "") + config.classes())
@@ -103,9 +102,7 @@ record SegmentSelector(ArtifactStore store, LabelFiles files) {
                 }
                 frames.singleFrames(writer::add, progress);
                 dropped = dropped.plus(frames.dropped()).plus(filter.dropped());
-                FrameSize size = new FrameSize(source.width(), source.height());
-                Rle ignored = source.coverage().ignored();
-                writer.endVideo(videoId, source.uri(), source.digest(), source.frames(), size, method, ignored, null);
+                writer.endVideo(source, method);
             }
             List<String> warnings = warnings(request, run);
             if (tracks.isEmpty() && !request.config().pairsOnly()) {

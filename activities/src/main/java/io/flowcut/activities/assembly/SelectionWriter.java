@@ -8,9 +8,11 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.method.Provenance;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.output.StoredSummary;
 import io.flowcut.workflows.assembly.AssemblyActivities.SegmentSelection;
 import io.flowcut.workflows.assembly.AssemblyResult.Dropped;
 import io.flowcut.workflows.config.AssemblyConfig;
+import io.flowcut.workflows.video.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +61,34 @@ final class SelectionWriter implements AutoCloseable {
         }
     }
 
-    /** Ends a video, with the arguments of {@link IndexedVideo}. One without segments is left out. */
+    /** Ends a video that FlowCut has labelled. One without segments is left out. */
+    void endVideo(StoredSummary.SourceVideo video, Provenance labelledBy) {
+        FrameSize size = new FrameSize(video.width(), video.height());
+        end(
+                video.videoId(),
+                video.uri(),
+                video.digest(),
+                video.frames(),
+                size,
+                labelledBy,
+                video.ignored(),
+                null,
+                video.membership());
+    }
+
+    /** Ends a video of an annotated dataset, with the arguments of {@link IndexedVideo}. */
     void endVideo(
+            String id,
+            String uri,
+            String digest,
+            int frames,
+            FrameSize size,
+            @Nullable Rle ignored,
+            @Nullable String split) {
+        end(id, uri, digest, frames, size, Provenance.ANNOTATED_DATASET, ignored, split, Membership.DEFAULT);
+    }
+
+    private void end(
             String id,
             String uri,
             String digest,
@@ -68,7 +96,8 @@ final class SelectionWriter implements AutoCloseable {
             FrameSize size,
             Provenance labelledBy,
             @Nullable Rle ignored,
-            @Nullable String split) {
+            @Nullable String split,
+            Membership membership) {
         if (segments > 0) {
             index.add(new IndexedVideo(
                     id,
@@ -83,7 +112,8 @@ final class SelectionWriter implements AutoCloseable {
                     ignored,
                     split,
                     evidence,
-                    objects ? null : Boolean.TRUE));
+                    objects ? null : Boolean.TRUE,
+                    membership));
         }
         offset = written;
         segments = 0;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
 import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
 import io.flowcut.activities.base.step.StepProgress;
@@ -93,7 +94,7 @@ record TrainingDataset(Storage storage) {
         List<DatasetVideo> all = DatasetVideos.of(index, split, samples::of, expired::contains);
         List<String> tests = index.values().stream()
                 .flatMap(List::stream)
-                .filter(video -> Split.TEST.equals(video.split()))
+                .filter(video -> video.givenSplit().equals(Optional.of(Split.TEST)))
                 .map(IndexedVideo::videoId)
                 .toList();
         String testSplit = "a test split is not used for training or validation, so these videos and their"
@@ -127,11 +128,13 @@ record TrainingDataset(Storage storage) {
         if (val.videos.isEmpty()
                 && !request.config().confirm()
                 && request.config().valShare() > 0) {
-            warnings.add(Split.whyNone(videos.stream()
-                    .filter(video -> video.video().background() == null)
-                    .count()));
+            List<IndexedVideo> withObjects = videos.stream()
+                    .map(DatasetVideo::video)
+                    .filter(video -> video.background() == null)
+                    .toList();
+            warnings.add(Split.whyNone(Lists.transform(withObjects, IndexedVideo::membership)));
         } else if (train.videos.stream()
-                .anyMatch(video -> Split.VAL.equals(video.video().split()))) {
+                .anyMatch(video -> video.video().givenSplit().equals(Optional.of(Split.VAL)))) {
             warnings.add("images of a given validation split are used for training, since "
                     + (request.config().valShare() == 0 ? "assembly.valShare is 0" : "no other split was given"));
         }
@@ -259,6 +262,9 @@ record TrainingDataset(Storage storage) {
                 line.put("video_id", video.name());
                 line.put("uri", known.uri());
                 line.put("split", name);
+                if (!video.group().isEmpty()) {
+                    line.put("group", video.group());
+                }
                 line.put("sha256", known.digest());
                 if (!reviews.fingerprint(known).isEmpty()) {
                     line.put("fingerprint", reviews.fingerprint(known));

@@ -199,7 +199,8 @@ public final class CollectionMerge {
             id = VideoIds.safe(source.videoId()) + "-" + number;
         }
         return video.with(video.info()
-                .from(new VideoSource(id, source.uri(), source.frameList(), source.choice(), source.prompts())));
+                .from(new VideoSource(id, source.uri(), source.frameList(), source.choice(), source.prompts())
+                        .with(source.membership())));
     }
 
     private boolean mayHave(String id, VideoInfo video) {
@@ -244,7 +245,7 @@ public final class CollectionMerge {
             VideoInfo file = video.info();
             confirmed.put(
                     video.videoId(),
-                    before -> (sameFile ? before.at(file.source().uri()) : inFile(before, file)).with(origin));
+                    before -> (sameFile ? listedAs(before, file.source()) : inFile(before, file)).with(origin));
         } else {
             replaced++;
             kept.remove(video.videoId());
@@ -253,6 +254,12 @@ public final class CollectionMerge {
                 unrecorded.add(video.videoId());
             }
         }
+    }
+
+    /** The labels of a video, with the place and the membership that it has now. */
+    private static VideoResult listedAs(VideoResult labels, VideoSource now) {
+        VideoInfo moved = labels.at(now.uri()).info();
+        return labels.with(moved.from(moved.source().with(now.membership())));
     }
 
     /** The labels of a video for another file with the same frames. */

@@ -107,7 +107,7 @@ record RestoredVideos(ArtifactStore store, LabelReadBack labels, String namedBy)
     }
 
     private VideoSource source(SourceVideo video, Footage footage, VideoOrigin told) {
-        VideoSource source = new VideoSource(video.videoId(), video.uri(), Optional.empty());
+        VideoSource source = new VideoSource(video.videoId(), video.uri(), Optional.empty()).with(video.membership());
         if (video.ignored() != null) {
             // Only a video with a region is asked for the pixels that are left out. Its view has their exact shape.
             Box box = footage.region();

@@ -11,6 +11,7 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.PythonModel;
 import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.video.Membership;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
@@ -68,7 +69,10 @@ public final class VideoOrigins {
     }
 
     private static String request(String job, VideoSource video) {
-        return new Sha256().text(job).text(Json.text(video)).hex();
+        return new Sha256()
+                .text(job)
+                .text(Json.text(video.with(Membership.DEFAULT)))
+                .hex();
     }
 
     /** Whether this job asks for a video what an earlier one did, wherever the video lies now. */

@@ -1,5 +1,7 @@
 package io.flowcut.activities.evaluation;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
@@ -7,6 +9,7 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.WorkFolder;
 import io.flowcut.activities.formats.benchmark.Clip;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
+import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.benchmark.PackedDataset;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
@@ -126,5 +129,15 @@ public final class Predictions implements AutoCloseable {
         if (work != null) {
             work.close();
         }
+    }
+
+    /** The predicted videos by the name that they are paired by: their own if the ground truth has it, and else that of their recording. */
+    public static ListMultimap<String, LabelledVideo> byRecording(LabelledDataset predicted, Set<String> truth) {
+        return Multimaps.index(
+                predicted.videos(),
+                video -> truth.contains(video.name())
+                                || predicted.coverage(video).span().size() == video.frames()
+                        ? video.name()
+                        : Pairing.recordingOf(video.name()));
     }
 }

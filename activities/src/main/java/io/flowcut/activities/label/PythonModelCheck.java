@@ -2,6 +2,7 @@ package io.flowcut.activities.label;
 
 import io.flowcut.activities.base.step.JobContext;
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * Finds out what the opener of a job cannot know of a detector in Python: whether the weights on the workers have been replaced, and whether a model that
  * found nothing in its test image gives masks.
  */
-record PythonModelCheck(DetectorConfig detector, PythonModel python, PythonModels models, ModelRevisions revisions) {
+public record PythonModelCheck(
+        DetectorConfig detector, PythonModel python, PythonModels models, ModelRevisions revisions) {
     /** The most frames of a video in which a first object is looked for. */
     private static final int FRAMES = 8;
 
@@ -65,7 +67,7 @@ record PythonModelCheck(DetectorConfig detector, PythonModel python, PythonModel
      * @param job the weights are compared once for all its videos
      */
     DetectorConfig process(VideoInfo video, String job, Host host, StepProgress progress) {
-        String revision = isOnService() ? revision(job, host) : python.revision();
+        String revision = revision(job, host.store());
         if (!python.masks() && gives() == Gives.UNKNOWN) {
             findAnObject(video, revision, host, progress);
         }
@@ -74,15 +76,27 @@ record PythonModelCheck(DetectorConfig detector, PythonModel python, PythonModel
         return Settings.with(detector, Map.of("python", Optional.of(checked)));
     }
 
-    private String revision(String job, Host host) {
+    /** The settings of any detector, with the revision that the workers have if it is in Python. */
+    public static DetectorConfig withCurrentWeights(
+            DetectorConfig detector, PythonModels models, String job, ArtifactStore store) {
+        return of(detector, models)
+                .map(check -> Settings.with(check.python, Map.of("revision", check.revision(job, store))))
+                .map(checked -> Settings.with(detector, Map.of("python", Optional.of(checked))))
+                .orElse(detector);
+    }
+
+    private String revision(String job, ArtifactStore store) {
+        if (!isOnService()) {
+            return python.revision();
+        }
         String key =
                 StepKey.of("revision", 1).input(detector.sha256()).input(job).hex();
-        return StoredJson.find(host.store(), key, String.class).orElseGet(() -> {
+        return StoredJson.find(store, key, String.class).orElseGet(() -> {
             try (Lease<PythonDetector> loaded = models.open(detector.sha256(), python.revision(), python.words())) {
                 // Videos that begin together wait for the first one here.
                 return loaded.model()
                         .whileUnloaded(() -> StoredJson.computeIfAbsent(
-                                host.store(), key, String.class, () -> revisions.compare(loaded.model())));
+                                store, key, String.class, () -> revisions.compare(loaded.model())));
             }
         });
     }

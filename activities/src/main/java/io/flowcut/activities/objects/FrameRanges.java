@@ -4,6 +4,8 @@ import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Sets of frames as lists of ranges, such as the frames of a video that are complete. */
 public final class FrameRanges {
@@ -50,5 +52,16 @@ public final class FrameRanges {
             runs.add(new FrameRange(first, frames.nextClearBit(first)));
         }
         return runs;
+    }
+
+    /** The shortest range that has all these frames; empty without frames. */
+    public static Optional<FrameRange> around(IntStream frames) {
+        return Optional.of(frames.summaryStatistics())
+                .filter(all -> all.getCount() > 0)
+                .map(all -> new FrameRange(all.getMin(), all.getMax() + 1));
+    }
+
+    public static boolean overlap(FrameRange one, FrameRange other) {
+        return one.first() < other.end() && other.first() < one.end();
     }
 }

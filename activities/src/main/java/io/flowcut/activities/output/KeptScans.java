@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.upgrade.Added;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -24,8 +25,28 @@ public final class KeptScans implements AutoCloseable {
      * @param fingerprint identifies its frames; empty for a TIFF stack
      * @param listing what was read of its packets
      * @param method identifies the scanner and its network
+     * @param signs where a model may be wrong in its parts
      */
-    public record Entry(String uri, String fingerprint, ArtifactRef listing, List<ArtifactRef> parts, String method) {}
+    public record Entry(
+            String uri,
+            String fingerprint,
+            ArtifactRef listing,
+            List<ArtifactRef> parts,
+            String method,
+            @Added List<ArtifactRef> signs) {
+        public Entry {
+            signs = signs == null ? List.of() : signs;
+        }
+
+        /** A scan that no model has looked at. */
+        public Entry(String uri, String fingerprint, ArtifactRef listing, List<ArtifactRef> parts, String method) {
+            this(uri, fingerprint, listing, parts, method, List.of());
+        }
+
+        public Entry with(List<ArtifactRef> ofModel) {
+            return new Entry(uri, fingerprint, listing, parts, method, ofModel);
+        }
+    }
 
     private record Root(String scansOf, ArtifactRef entries) {}
 

@@ -11,13 +11,16 @@ import com.google.common.graph.Traverser;
 import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.video.input.NaturalOrder;
+import io.flowcut.activities.video.input.SplitNames;
 import io.flowcut.workflows.Markdown;
+import io.flowcut.workflows.video.Membership;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,14 +45,15 @@ import org.slf4j.LoggerFactory;
 /**
  * The rule by which assembly and exports divide videos between training and validation. The copies, parts and excerpts of a recording form a group, which
  * stays in one split. A group is kept for validation if its hash is below the share, so its split does not depend on the other groups. There are two
- * exceptions. The last group that has a class stays in training, and if no group is then kept for validation, the group nearest to the threshold that
- * training can spare crosses it. If training can spare none, the groups are split by time ({@link TimeSplit}).
+ * exceptions. The last group that has a class stays in training, and the groups nearest to the threshold cross it until validation covers several
+ * recordings and each camera. A few long recordings, and those of which training can spare none, are split by time ({@link TimeSplit}). The splits that a
+ * list gives come before all of this.
  */
 public final class Split {
 
-    public static final String TRAIN = "train";
-    public static final String VAL = "val";
-    public static final String TEST = "test";
+    public static final String TRAIN = SplitNames.TRAIN;
+    public static final String VAL = SplitNames.VAL;
+    public static final String TEST = SplitNames.TEST;
 
     private static final Logger LOG = LoggerFactory.getLogger(Split.class);
 
@@ -63,6 +67,11 @@ public final class Split {
     /** Two numbers that differ by more are rather a date and a time. */
     private static final int LONGEST_EXCERPT_SECONDS = 300;
 
+    /** With fewer recordings, two whole ones would take too much from training. Each is split by time if it has enough frames with objects. */
+    private static final int ENOUGH_RECORDINGS = 5;
+
+    private static final int ENOUGH_FRAMES = 150;
+
     /** So many hexadecimal digits fit into a double. */
     private static final int HASH_DIGITS = 13;
 
@@ -70,10 +79,22 @@ public final class Split {
      * @param content the same for all ranges and regions of one video, such as its digest
      * @param uri the same for all its channels
      * @param hasObjects whether it gives its side any object; a video that is left out gives none
-     * @param side the split that an annotated dataset has it in
+     * @param side the split that its list or its annotated dataset has it in
+     * @param listed what its list says. Its group is called a camera here
      */
     public record Video(
-            String content, String uri, int frames, boolean hasObjects, Optional<String> side, Reader reader) {}
+            String content,
+            String uri,
+            int frames,
+            boolean hasObjects,
+            Optional<String> side,
+            Membership listed,
+            Reader reader) {
+        /** Unlike the training split of an annotated dataset, that of a list gives nothing to validation. */
+        boolean isListedAs(String split) {
+            return listed.split().equals(split);
+        }
+    }
 
     /** Reads more of a video, where the split needs that. Several threads read other videos at the same time. What it gives is empty where the frames cannot be read. */
     public interface Reader {
@@ -98,6 +119,25 @@ public final class Split {
         boolean hasObjects() {
             return videos.stream().anyMatch(Video::hasObjects);
         }
+
+        boolean isListedForTraining() {
+            return videos.stream().anyMatch(video -> video.isListedAs(TRAIN));
+        }
+
+        boolean isLong() {
+            return videos.stream()
+                            .flatMapToInt(video -> video.reader().framesWithObjects())
+                            .limit(ENOUGH_FRAMES)
+                            .count()
+                    == ENOUGH_FRAMES;
+        }
+
+        Set<String> cameras() {
+            return videos.stream()
+                    .map(video -> video.listed().group())
+                    .filter(camera -> !camera.isEmpty())
+                    .collect(Collectors.toSet());
+        }
     }
 
     private final double share;
@@ -116,14 +156,25 @@ public final class Split {
         this.seed = seed;
     }
 
+    /** The placement of each video, in their order. Unlike {@link #place}, it lets a list put the clips of one file into different splits. */
+    public List<Placement> placeEach(List<Video> videos) {
+        ListedClips clips = new ListedClips(videos, warn);
+        Map<String, Placement> byContent = place(clips.remaining());
+        return videos.stream()
+                .map(video ->
+                        clips.placement(video).orElseGet(() -> Objects.requireNonNull(byContent.get(video.content()))))
+                .toList();
+    }
+
     /**
      * The placement of each content. A dataset's own validation split is kept, unless nothing else is there to train on. Its test split is left out, together
      * with the copies and excerpts of it.
      */
-    public Map<String, Placement> place(List<Video> videos) {
+    Map<String, Placement> place(List<Video> videos) {
         Map<String, Placement> placements = new HashMap<>();
         videos.forEach(video -> placements.put(video.content(), Placement.TRAINING));
-        if (share == 0 && !hasSide(videos, TEST)) {
+        boolean validates = share > 0 || videos.stream().anyMatch(video -> video.isListedAs(VAL));
+        if (!validates && !hasSide(videos, TEST)) {
             return placements;
         }
         List<Video> distinct = oneOfEachContent(videos);
@@ -135,14 +186,30 @@ public final class Split {
                 .toList();
         List<Video> rest =
                 groups.stream().flatMap(group -> group.videos().stream()).toList();
-        if (share == 0) {
+        if (!validates) {
             return placements;
+        }
+        List<Link> links = Stream.concat(copies.stream(), parts.stream()).toList();
+        List<Group> free = groups.stream()
+                .filter(group -> group.hasObjects() && !group.isListedForTraining())
+                .toList();
+        if (!hasSide(rest, VAL)
+                && free.size() > 1
+                && free.size() < ENOUGH_RECORDINGS
+                && free.stream().allMatch(Group::isLong)) {
+            Map<String, Placement> cut = byTime(free, links, "there are only " + free.size() + " recordings");
+            if (!cut.isEmpty()) {
+                placements.putAll(cut);
+                return placements;
+            }
         }
         List<Video> validation = validation(groups, rest);
         validation.forEach(video -> placements.put(video.content(), Placement.VALIDATION));
         if (validation.isEmpty()) {
-            List<Link> links = Stream.concat(copies.stream(), parts.stream()).toList();
-            placements.putAll(byTime(groups.stream().filter(Group::hasObjects).toList(), links));
+            String cause = free.size() == 1
+                    ? oneRecording(oneOfEachContent(free.getFirst().videos()).size())
+                    : "each recording has a class that no other has";
+            placements.putAll(byTime(free, links, cause));
         }
         return placements;
     }
@@ -187,7 +254,7 @@ public final class Split {
                 group.videos().stream()
                         .filter(video -> video.side().orElse(VAL).equals(VAL))
                         .forEach(validation::add);
-            } else if (!given || !hasSide(group.videos(), TRAIN)) {
+            } else if (given ? !hasSide(group.videos(), TRAIN) : !group.isListedForTraining()) {
                 (group.hasObjects() ? withObjects : empty).add(group);
             }
         }
@@ -200,7 +267,10 @@ public final class Split {
             coverage.add(inTraining.elementSet(), /* isValidation= */ false);
             coverage.add(inValidation.elementSet(), /* isValidation= */ true);
             coverage.warning().ifPresent(warn);
-            keptOf(withObjects, inTraining, classes).forEach(group -> validation.addAll(group.videos()));
+            // A list that names its validation videos has said all that it wants there.
+            if (videos.stream().noneMatch(video -> video.isListedAs(VAL)) || !given) {
+                keptOf(withObjects, empty, inTraining, classes).forEach(group -> validation.addAll(group.videos()));
+            }
         }
         if (!validation.isEmpty()) {
             empty.stream().filter(this::isBelowShare).forEach(group -> validation.addAll(group.videos()));
@@ -229,7 +299,7 @@ public final class Split {
     }
 
     /** Splits each recording that is long enough. */
-    private Map<String, Placement> byTime(List<Group> recordings, List<Link> links) {
+    private Map<String, Placement> byTime(List<Group> recordings, List<Link> links, String cause) {
         Map<String, Placement> placements = new HashMap<>();
         recordings.forEach(recording -> placements.putAll(TimeSplit.of(recording.videos(), links, share)));
         if (!placements.isEmpty()) {
@@ -244,12 +314,8 @@ public final class Split {
                                 .count();
                     })
                     .sum();
-            String cause = recordings.size() > 1
-                    ? "each recording has a class that no other has"
-                    : oneRecording(
-                            oneOfEachContent(recordings.getFirst().videos()).size());
-            warn.accept(cause
-                    + ": its end is kept for validation, after a gap of " + Markdown.count(leftOut, "frame")
+            warn.accept(cause + (recordings.size() > 1 ? ": the end of each" : ": its end")
+                    + " is kept for validation, after a gap of " + Markdown.count(leftOut, "frame")
                     + " with objects; a model will score higher there than on other recordings");
         }
         return placements;
@@ -301,17 +367,40 @@ public final class Split {
     /**
      * The groups with objects that are kept for validation.
      *
+     * @param empty the groups without objects. A recording that has expired keeps its place, so that no training video takes it while validation has another
      * @param inTraining how many training videos have each class; those of the kept groups are subtracted
      */
     private List<Group> keptOf(
-            List<Group> groups, Multiset<String> inTraining, IdentityHashMap<Video, Set<String>> classes) {
+            List<Group> groups,
+            List<Group> empty,
+            Multiset<String> inTraining,
+            IdentityHashMap<Video, Set<String>> classes) {
         long most = groups.size() < 2 ? Math.round(share * groups.size()) : groups.size() - 1;
+        // From four recordings on, two can validate and still leave half for training.
+        int least = groups.size() >= 4 ? 2 : 1;
+        Set<String> cameras = new HashSet<>();
+        Multiset<String> recordingsOf = HashMultiset.create();
+        groups.forEach(group -> recordingsOf.addAll(group.cameras()));
         List<Group> kept = new ArrayList<>();
         for (Group group : groups) {
+            boolean newCamera = 2 * kept.size() + 2 <= groups.size()
+                    && group.cameras().stream()
+                            .anyMatch(camera -> !cameras.contains(camera) && recordingsOf.count(camera) > 1);
+            // Where cameras are still to come, they make up the number.
+            boolean tooFew = kept.size() < least
+                    && (kept.isEmpty()
+                            || empty.stream()
+                                    .noneMatch(gone -> gone.position() < group.position()
+                                            && gone.videos().getFirst().frames() > 1))
+                    && (recordingsOf.entrySet().stream()
+                                    .filter(camera -> camera.getCount() > 1)
+                                    .count()
+                            < least);
             Multiset<String> own = count(group.videos(), classes);
             boolean spare = own.elementSet().stream().allMatch(name -> inTraining.count(name) > own.count(name));
-            if (spare && kept.size() < most && (kept.isEmpty() || isBelowShare(group))) {
+            if (spare && kept.size() < most && (tooFew || newCamera || isBelowShare(group))) {
                 kept.add(group);
+                cameras.addAll(group.cameras());
                 Multisets.removeOccurrences(inTraining, own);
             }
         }
@@ -326,8 +415,12 @@ public final class Split {
                 : PART.matcher(uri).replaceFirst("");
     }
 
-    /** Why nothing was kept of so many videos with objects, although a share was asked for. */
-    public static String whyNone(long videos) {
+    /** Why nothing was kept of the videos with objects, although a share was asked for. */
+    public static String whyNone(List<Membership> withObjects) {
+        if (withObjects.stream().anyMatch(video -> video.split().equals(TRAIN))) {
+            return "the list puts no video into the split val: nothing is kept for validation";
+        }
+        int videos = withObjects.size();
         return oneRecording(videos) + (videos > 1 ? " or have classes of their own, and are" : ", which is")
                 + " too short to be split by time: nothing is kept for validation";
     }

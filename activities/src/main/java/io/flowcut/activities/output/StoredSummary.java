@@ -14,9 +14,11 @@ import io.flowcut.activities.video.input.LeftOutFiles;
 import io.flowcut.activities.video.probe.MovedVideos;
 import io.flowcut.workflows.dataset.ClassCounts;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.video.Doubt;
 import io.flowcut.workflows.video.Footage;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.Membership;
 import io.flowcut.workflows.video.VideoOrigin;
 import io.flowcut.workflows.video.Warning;
 import java.io.IOException;
@@ -156,10 +158,14 @@ public record StoredSummary(
             List<FrameRange> complete,
             @Nullable RecordedOrigin origin,
             List<FrameRange> fixedCamera,
-            List<Doubt> doubts) {
+            List<Doubt> doubts,
+            @Added String split,
+            @Added String group) {
         public SourceVideo {
             // JSON has it only where there are some.
             complete = complete == null ? List.of() : complete;
+            split = split == null ? "" : split;
+            group = group == null ? "" : group;
             require(
                     "videoId, uri, digest, shots, footage, fixedCamera or doubts",
                     videoId,
@@ -185,7 +191,11 @@ public record StoredSummary(
                 List<FrameRange> complete) {
             this(
                     videoId, uri, digest, frames, width, height, shots, footage, ignored, complete, null, List.of(),
-                    List.of());
+                    List.of(), "", "");
+        }
+
+        public Membership membership() {
+            return new Membership(split, group);
         }
 
         /** The frames and pixels that were labelled. */
@@ -212,7 +222,9 @@ public record StoredSummary(
                     complete,
                     origin,
                     fixedCamera,
-                    doubts);
+                    doubts,
+                    split,
+                    group);
         }
     }
 

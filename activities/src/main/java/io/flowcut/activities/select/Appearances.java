@@ -10,6 +10,7 @@ import io.flowcut.activities.models.objectness.ObjectnessNetwork.Patches;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,6 +26,9 @@ record Appearances(ObjectnessNetwork network) {
     private static final double BLUR = 1.2;
 
     private static final double INSIDE = 0.12;
+
+    /** If known objects have more than this share of a region's motion, the rest is taken for their shadows and reflections. */
+    private static final double EXPLAINED = 0.5;
 
     /** The moving cells that give half of the full activity. A moving camera needs more, since its maps have more errors. */
     private static final double HALF_IF_FIXED = 3;
@@ -54,7 +58,12 @@ record Appearances(ObjectnessNetwork network) {
 
     /** The largest region that moves. It is empty, and the network does not run, if that is too small to make a sample active. */
     Optional<MovingObject> ofMotion(RgbImage frame, MotionMap motion) {
-        BinaryMask region = largestRegion(motion);
+        return ofMotion(frame, motion, new BitSet());
+    }
+
+    /** @param explained cells that show known objects. A region that has much of its motion there does not count */
+    Optional<MovingObject> ofMotion(RgbImage frame, MotionMap motion, BitSet explained) {
+        BinaryMask region = largestRegion(motion, explained);
         double cells = 0;
         for (int i = 0; i < motion.values().length; i++) {
             cells += region.pixels()[i] * motion.values()[i];
@@ -79,7 +88,7 @@ record Appearances(ObjectnessNetwork network) {
         return Optional.of(new MovingObject((float) (size * kept), mean(patches, coverage)));
     }
 
-    private static BinaryMask largestRegion(MotionMap motion) {
+    private static BinaryMask largestRegion(MotionMap motion, BitSet explained) {
         int width = motion.grid().width();
         int height = motion.grid().height();
         float[] blurred = PlaneFilter.blur(motion.values(), width, height, 1, BLUR);
@@ -89,8 +98,17 @@ record Appearances(ObjectnessNetwork network) {
         }
         int[] regions = PlaneFilter.regions(mask.pixels(), width, height);
         float[] sums = new float[regions.length + 1];
+        float[] known = new float[sums.length];
+        float[] all = new float[sums.length];
+        for (int i = 0; !explained.isEmpty() && i < regions.length; i++) {
+            all[regions[i]] += motion.values()[i];
+            known[regions[i]] += explained.get(i) ? motion.values()[i] : 0;
+        }
         int largest = 0;
         for (int i = 0; i < regions.length; i++) {
+            if (explained.get(i) || known[regions[i]] > EXPLAINED * all[regions[i]]) {
+                mask.pixels()[i] = 0;
+            }
             sums[regions[i]] += mask.pixels()[i] * motion.values()[i];
             largest = sums[regions[i]] > sums[largest] ? regions[i] : largest;
         }

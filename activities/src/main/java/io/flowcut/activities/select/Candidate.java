@@ -25,7 +25,8 @@ record Candidate(
         return (start + end) / 2;
     }
 
-    Clip chosenFor(Reason reason) {
-        return new Clip(recording, start, end, new FrameRange(firstFrame, endFrame), bestFrame, activity, reason);
+    /** @param shown the frame that shows best what it was chosen for */
+    Clip chosenFor(Reason reason, int shown) {
+        return new Clip(recording, start, end, new FrameRange(firstFrame, endFrame), shown, activity, reason);
     }
 }

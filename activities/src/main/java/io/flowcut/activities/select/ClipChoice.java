@@ -11,8 +11,11 @@ import java.util.List;
  */
 public record ClipChoice(List<Clip> clips, List<Recording> recordings) {
 
-    /** Why a clip was chosen. Clips are ranked in this order. */
+    /** Why a clip was chosen. The three signs that a model is wrong come first, and the other clips are ranked in this order. */
     public enum Reason {
+        MISSED("motion without a detection"),
+        UNSTEADY("detections that come and go"),
+        UNCERTAIN("uncertain scores"),
         NEW_OBJECT("new moving object"),
         NEW_SCENE("new scene"),
         /** Nothing new was left, so the clip is an active one that is far in time from the others. */

@@ -14,15 +14,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the clips that show the most different things: first moving objects, then scenes, and when nothing new is left, clips that are spread over
  * time. Each next clip is the one whose worth, times its distance from all earlier ones, is largest. That is the greedy k-centre method (Sener and
- * Savarese, Active Learning for Convolutional Neural Networks: A Core-Set Approach, ICLR 2018) with weights.
+ * Savarese, Active Learning for Convolutional Neural Networks: A Core-Set Approach, ICLR 2018) with weights. The clips in which a model is probably wrong come before all of these.
  *
  * <p>Call {@link #avoid}, then {@link #add}, and then {@link #choose} once. No scan is kept, so they can be read one at a time. Deterministic.
  */
@@ -31,10 +34,13 @@ public final class ClipChooser {
     public static final double OTHER_SCENE = 0.25;
 
     /** The same for an object. Two events that show one kind of object are about 0.3 apart, and those of two kinds 0.45. */
-    private static final double OTHER_OBJECT = 0.22;
+    static final double OTHER_OBJECT = 0.22;
 
     /** A clip whose activity times its distance is below this shows too little, or too little that is new, to come before other scenes. */
     private static final double LEAST_GAIN = 0.1;
+
+    /** A clip with a weaker sign of an error, or one that repeats so many earlier clips, does not come before new objects. */
+    private static final double LEAST_ERROR = 0.02;
 
     /** What an empty clip is worth when clips are spread over time, in units of activity. */
     private static final double EMPTY_WORTH = 0.05;
@@ -48,6 +54,10 @@ public final class ClipChooser {
     private final double seconds;
     private final List<Recording> recordings = new ArrayList<>();
     private final List<Candidate> candidates = new ArrayList<>();
+    /** By the indices of their candidates. */
+    private final Map<Integer, LikelyError> errors = new HashMap<>();
+
+    private final List<LikelyError> chosenErrors = new ArrayList<>();
     private final Map<String, RangeSet<Double>> avoided = new HashMap<>();
     private final List<Signature> objects = new ArrayList<>();
     private final List<Signature> scenes = new ArrayList<>();
@@ -101,6 +111,12 @@ public final class ClipChooser {
 
     /** Offers the clips of a recording. */
     public void add(String name, Scan scan) {
+        add(name, scan, List.of());
+    }
+
+    /** @param signs where a model may be wrong in it, in the order of their frames */
+    public void add(String name, Scan scan, List<ErrorSign> signs) {
+        int first = candidates.size();
         RangeSet<Double> taken = avoided.getOrDefault(name, TreeRangeSet.create());
         double longest = scan.shots().stream()
                 .mapToDouble(shot -> shot.end() - shot.start())
@@ -112,6 +128,8 @@ public final class ClipChooser {
                 candidates.addAll(new ShotTiling(recordings.size(), shot, seconds, taken).process());
             }
         }
+        IntStream.range(first, candidates.size())
+                .forEach(i -> LikelyError.of(candidates.get(i), signs).ifPresent(error -> errors.put(i, error)));
         recordings.add(Recording.of(name, scan));
         NavigableSet<Double> middles = new TreeSet<>();
         taken.asRanges().forEach(range -> middles.add((range.lowerEndpoint() + range.upperEndpoint()) / 2));
@@ -122,6 +140,7 @@ public final class ClipChooser {
     public ClipChoice choose(int count) {
         thin(objects);
         thin(scenes);
+        chooseBy(count, this::gainOfError, this::takeError);
         chooseFor(Reason.NEW_OBJECT, count, offer -> {
             Candidate one = candidates.get(offer.index);
             double gain = one.activity() * novelty(offer, one.object(), objects, OTHER_OBJECT);
@@ -138,6 +157,23 @@ public final class ClipChooser {
         return new ClipChoice(List.copyOf(clips), List.copyOf(recordings));
     }
 
+    private double gainOfError(Offer offer) {
+        LikelyError error = errors.get(offer.index);
+        if (error == null) {
+            return 0;
+        }
+        while (offer.compared < chosenErrors.size() && error.strength() * offer.distance >= LEAST_ERROR) {
+            offer.distance *= error.noveltyAfter(chosenErrors.get(offer.compared++));
+        }
+        double gain = error.strength() * offer.distance;
+        return gain < LEAST_ERROR ? 0 : gain;
+    }
+
+    private void takeError(int index) {
+        chosenErrors.add(Objects.requireNonNull(errors.get(index)));
+        take(index, chosenErrors.getLast().chosen());
+    }
+
     private static void thin(List<Signature> seen) {
         int size = seen.size();
         if (size > MOST_AVOIDED) {
@@ -148,8 +184,15 @@ public final class ClipChooser {
         }
     }
 
-    /** The lazy greedy method (Minoux, 1978): only the best offer is brought up to date, and it is taken if its gain has not fallen. */
     private void chooseFor(Reason reason, int count, ToDoubleFunction<Offer> gain) {
+        chooseBy(count, gain, index -> {
+            Candidate candidate = candidates.get(index);
+            take(index, candidate.chosenFor(reason, candidate.bestFrame()));
+        });
+    }
+
+    /** The lazy greedy method (Minoux, 1978): only the best offer is brought up to date, and it is taken if its gain has not fallen. */
+    private void chooseBy(int count, ToDoubleFunction<Offer> gain, IntConsumer take) {
         PriorityQueue<Offer> queue = new PriorityQueue<>();
         for (int i = chosen.nextClearBit(0);
                 i < candidates.size() && clips.size() < count;
@@ -162,7 +205,7 @@ public final class ClipChooser {
             double before = offer.gain;
             offer.gain = gain.applyAsDouble(offer) * Math.pow((candidate.end() - candidate.start()) / seconds, 2);
             if (offer.gain == before) {
-                take(offer.index, reason);
+                take.accept(offer.index);
             } else if (offer.gain > 0) {
                 queue.add(offer);
             }
@@ -196,10 +239,10 @@ public final class ClipChooser {
         return Math.min(gap, Math.min(earlier == null ? gap : time - earlier, later == null ? gap : later - time));
     }
 
-    private void take(int index, Reason reason) {
+    private void take(int index, Clip clip) {
         Candidate candidate = candidates.get(index);
         chosen.set(index);
-        clips.add(candidate.chosenFor(reason));
+        clips.add(clip);
         times.get(candidate.recording()).add(candidate.middle());
         scenes.add(candidate.scene());
         if (candidate.object() != null) {

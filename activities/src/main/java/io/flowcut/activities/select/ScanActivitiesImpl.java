@@ -23,10 +23,7 @@ public record ScanActivitiesImpl(StoredScans scans) implements ScanActivities {
                 video.scanPart(0, progress);
                 return new OpenedVideo(1, 0, 0);
             }
-            int[] missing = video.missing();
-            return missing.length == 0
-                    ? new OpenedVideo(video.parts(), 0, 0)
-                    : new OpenedVideo(video.parts(), missing[0], missing[missing.length - 1] + 1);
+            return OpenedVideo.lacking(video.parts(), video.missing());
         });
     }
 

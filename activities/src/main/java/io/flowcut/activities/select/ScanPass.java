@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScanPass implements AutoCloseable {
     /** The least seconds between glances, between samples, and from a sample to the frames of its optical flow. They allow for rounded time stamps. */
-    private static final double GLANCE = 0.19;
+    static final double GLANCE = 0.19;
 
     private static final double SAMPLE = 0.94;
-    private static final double FLOW = 0.06;
+    static final double FLOW = 0.06;
 
     /** The glances after the part that {@link ShotChanges} needs to tell a cut at its end. */
     private static final int BEYOND = 3;

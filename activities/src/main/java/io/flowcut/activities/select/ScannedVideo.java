@@ -193,7 +193,11 @@ public final class ScannedVideo {
         }
     }
 
-    private List<String> keys() {
+    VideoScanner scanner() {
+        return scanner.get();
+    }
+
+    List<String> keys() {
         IntToDoubleFunction seconds = listed.index().seconds();
         return parts.stream().map(part -> key(part, seconds)).toList();
     }

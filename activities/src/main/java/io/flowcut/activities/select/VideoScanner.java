@@ -24,6 +24,10 @@ public final class VideoScanner {
         appearances = new Appearances(new ObjectnessNetwork(runtime));
     }
 
+    Appearances appearances() {
+        return appearances;
+    }
+
     /** The identity of the method, to which the caller adds the video and the part. */
     public static StepKey key() {
         return StepKey.of("scan", VERSION).input(ShippedModel.OBJECTNESS.use().sha256());

@@ -43,6 +43,9 @@ final class Tracklet {
     /** In fewer frames together, the centre of a piece that appears or vanishes jumps too much to show a turn. */
     private static final int FRAMES_OF_A_TURN = 12;
 
+    /** One of the ends of an object appears or vanishes. Two tracklets that share more than this part of their frames have been told apart all along. */
+    private static final double MOST_TOGETHER = 0.8;
+
     private final NavigableMap<Integer, Sighting> sightings = new TreeMap<>();
 
     /** Of each identity that it has, since when that holds. */
@@ -160,7 +163,9 @@ final class Tracklet {
                 && distances.getMin() < FARTHEST * Math.sqrt(both)
                 && distances.getMax() < LONGEST * Math.sqrt(both)
                 && (distances.getCount() < FRAMES_OF_A_TURN
-                        || Math.hypot(across, down) > LEAST_STEADINESS * distances.getCount());
+                        || (Math.hypot(across, down) > LEAST_STEADINESS * distances.getCount()
+                                && distances.getCount()
+                                        <= MOST_TOGETHER * Math.max(sightings.size(), other.sightings.size())));
     }
 
     /** Whether it was not found in a frame, but before and after it. */

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 public record VideoMatching(ArtifactStore store) {
     private static final String STEP = "matching";
     /** To be raised when segments or tracks change for the same masks. */
-    public static final int VERSION = 33;
+    public static final int VERSION = 34;
 
     /** Added to the key for what was {@link StoredResult}. */
     private static final String RESULT = ".result";

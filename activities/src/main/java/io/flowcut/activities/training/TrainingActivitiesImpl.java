@@ -47,7 +47,7 @@ public record TrainingActivitiesImpl(
         TrainingTracker tracker)
         implements TrainingActivities {
     /** To be raised when the same model gets other metrics. */
-    private static final int VALIDATION_VERSION = 3;
+    private static final int VALIDATION_VERSION = 4;
 
     private static final String METRICS = "application/vnd.flowcut.validation+json";
 

@@ -11,6 +11,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.Membership;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -69,7 +70,14 @@ class SplitTest {
     }
 
     private static Split.Video video(String content, String file, boolean hasObjects) {
-        return new Split.Video(content, "file:///" + file, 10, hasObjects, Optional.empty(), Reader.unreadable(10));
+        return new Split.Video(
+                content,
+                "file:///" + file,
+                10,
+                hasObjects,
+                Optional.empty(),
+                Membership.DEFAULT,
+                Reader.unreadable(10));
     }
 
     private Map<String, Placement> place(double share, int seed, List<Split.Video> videos) {
@@ -95,6 +103,7 @@ class SplitTest {
                 20,
                 true,
                 Optional.empty(),
+                Membership.DEFAULT,
                 new Reader(20, Optional.of(sample), Optional.empty(), Optional.empty()));
     }
 
@@ -167,9 +176,10 @@ class SplitTest {
     void aSmallCollectionBorrowsAVideoForValidationAndNeverOneThatWasTrainedOn() {
         for (int seed = 0; seed < 20; seed++) {
             Set<String> trained = new HashSet<>();
-            for (int count = 3; count < 30; count++) {
+            // The fourth recording gives validation its second one, which may have been trained on.
+            for (int count = 4; count < 30; count++) {
                 Set<String> validation = validation(0.1, seed, numbered(count));
-                assertThat(validation).isNotEmpty().noneMatch(trained::contains);
+                assertThat(validation).hasSizeGreaterThan(1).noneMatch(trained::contains);
                 numbered(count).stream()
                         .map(Split.Video::content)
                         .filter(video -> !validation.contains(video))
@@ -217,6 +227,7 @@ class SplitTest {
                 end - first,
                 true,
                 Optional.empty(),
+                Membership.DEFAULT,
                 new Reader(end - first, Optional.empty(), Optional.of(ends), Optional.empty()));
     }
 
@@ -291,6 +302,7 @@ class SplitTest {
                 frames,
                 true,
                 Optional.empty(),
+                Membership.DEFAULT,
                 new Reader(frames, Optional.empty(), Optional.empty(), Optional.of(thumbnails)));
     }
 
@@ -340,7 +352,8 @@ class SplitTest {
     @ValueSource(doubles = {0, 0.5})
     void aTestVideoAndItsExcerptAreInNeitherSplit(double share) {
         Split.Video whole = excerpt("test", 1, 0, 60, 1);
-        Split.Video test = new Split.Video("test", whole.uri(), 60, true, Optional.of(Split.TEST), whole.reader());
+        Split.Video test = new Split.Video(
+                "test", whole.uri(), 60, true, Optional.of(Split.TEST), Membership.DEFAULT, whole.reader());
 
         assertThat(place(share, 0, List.of(test, excerpt("excerpt", 1, 10, 30, 1), video("a", "a", true))))
                 .containsEntry("test", Placement.LEFT_OUT)
@@ -363,6 +376,7 @@ class SplitTest {
                 100,
                 true,
                 side,
+                Membership.DEFAULT,
                 new Reader(100, Optional.empty(), Optional.empty(), Optional.empty(), classes));
     }
 
@@ -417,5 +431,110 @@ class SplitTest {
 
         assertThat(validation(0.2, 0, videos)).containsExactly("b");
         assertThat(warnings).singleElement().asString().endsWith("cannot learn them: person");
+    }
+
+    /** Some frames of a file of 1,000, as a row of a list. */
+    private static Split.Video row(String file, int first, int end, String split, String group) {
+        Split.Reader frames = new Split.Reader() {
+            private final Reader whole = new Reader(
+                    1000,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Map.of("car", new FrameRange(first, end)));
+
+            @Override
+            public Optional<FrameSample> sample() {
+                return Optional.empty();
+            }
+
+            @Override
+            public Optional<VideoEnds> ends() {
+                return Optional.empty();
+            }
+
+            @Override
+            public List<Thumbnails> thumbnails() {
+                return List.of();
+            }
+
+            @Override
+            public IntStream framesWithObjects() {
+                return IntStream.range(first, end);
+            }
+
+            @Override
+            public Map<String, BitSet> framesByClass() {
+                return whole.framesByClass();
+            }
+        };
+        Optional<String> side = Optional.of(split).filter(name -> !name.isEmpty());
+        return new Split.Video(file, "file:///" + file, 1000, true, side, new Membership(split, group), frames);
+    }
+
+    private List<Placement> placeEach(int seed, List<Split.Video> rows) {
+        return new Split(0.1, seed, warnings::add, () -> {}).placeEach(rows);
+    }
+
+    @Test
+    void aListDividesTheClipsOfOneFileAndAnOverlapGoesToTheLaterPurpose() {
+        List<Split.Video> rows = List.of(
+                row("cam", 0, 100, "train", ""),
+                row("cam", 200, 300, "val", ""),
+                row("cam", 400, 500, "test", ""),
+                row("cam", 450, 550, "train", ""),
+                row("cam", 600, 700, "", ""),
+                row("other", 0, 100, "", ""));
+
+        assertThat(placeEach(0, rows))
+                .containsExactly(
+                        Placement.TRAINING,
+                        Placement.VALIDATION,
+                        Placement.LEFT_OUT,
+                        Placement.LEFT_OUT,
+                        Placement.TRAINING,
+                        Placement.TRAINING);
+        assertThat(warnings).singleElement().asString().endsWith("left out 1 clip with frames of its split test");
+    }
+
+    @Test
+    void theTrainingVideosOfAListNeverValidateAndItsValidationHoldsWithoutAShare() {
+        for (int seed = 0; seed < 20; seed++) {
+            assertThat(placeEach(seed, List.of(row("a", 0, 500, "train", ""), row("b", 0, 500, "train", ""))))
+                    .containsOnly(Placement.TRAINING);
+        }
+        assertThat(new Split(0, 0, warnings::add, () -> {})
+                        .placeEach(List.of(row("a", 0, 50, "", ""), row("b", 0, 50, "val", ""))))
+                .containsExactly(Placement.TRAINING, Placement.VALIDATION);
+    }
+
+    @Test
+    void twoCamerasBothTrainAndBothValidate() {
+        assertThat(placeEach(0, List.of(row("a", 0, 400, "", ""), row("b", 100, 700, "", ""))))
+                .allSatisfy(placement -> {
+                    assertThat(placement.range(Split.TRAIN, 1000)).isPresent();
+                    assertThat(placement.range(Split.VAL, 1000)).isPresent();
+                });
+        assertThat(warnings).singleElement().asString().startsWith("there are only 2 recordings: the end of each");
+    }
+
+    @Test
+    void validationHasSeveralRecordingsAndOneOfEachGroup() {
+        List<Split.Video> plain = IntStream.range(0, 6)
+                .mapToObj(i -> row("v" + i, 0, 500, "", ""))
+                .toList();
+        List<Split.Video> grouped = IntStream.range(0, 12)
+                .mapToObj(i -> row("v" + i, 0, 500, "", "camera" + i % 3))
+                .toList();
+        for (int seed = 0; seed < 20; seed++) {
+            assertThat(placeEach(seed, plain))
+                    .filteredOn(Placement.VALIDATION::equals)
+                    .hasSizeBetween(2, 5);
+            List<Placement> placed = placeEach(seed, grouped);
+            assertThat(IntStream.range(0, 12)
+                            .filter(i -> placed.get(i).equals(Placement.VALIDATION))
+                            .map(i -> i % 3))
+                    .contains(0, 1, 2);
+        }
     }
 }

@@ -16,6 +16,7 @@ import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.Contest;
+import io.flowcut.workflows.training.ContestScores;
 import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.Validation;
@@ -126,8 +127,9 @@ public final class FakeTraining implements TrainingBackend {
         if (Arrays.equals(weights(model), weights(champion))) {
             return contest.preventedBy("the two are the same model");
         }
-        return contest.scored(
-                validate(model, dataset, config, alive), validate(champion, dataset, config, alive), List.of());
+        Validation own = validate(model, dataset, config, alive);
+        double toBeat = validate(champion, dataset, config, alive).ap();
+        return contest.scored(new ContestScores(own.ap(), toBeat, contest.version(), own.segments()), List.of());
     }
 
     private static byte[] weights(Path model) {

@@ -170,6 +170,19 @@ class TrackBuilderTest {
     }
 
     @Test
+    void twoObjectsThatAreToldApartInAllFramesStayTwoAlthoughOneGrowsAsTheOtherShrinks() {
+        IntFunction<FrameObjects> masks = t -> {
+            int growing = 12 + t / 4;
+            int shrinking = 18 - t / 4;
+            return Scene.frame(
+                    t,
+                    Scene.box(64 - growing / 2, 35 - growing / 2, growing, growing),
+                    Scene.box(36 - shrinking / 2, 35 - shrinking / 2, shrinking, shrinking));
+        };
+        assertThat(track(24, masks, t -> Scene.moving(0, 0))).hasSize(2);
+    }
+
+    @Test
     void twoObjectsThatGoAroundEachOtherStayTwoAlthoughOneGrowsAsTheOtherShrinks() {
         IntFunction<FrameObjects> masks = t -> {
             int dx = (int) Math.round(14 * Math.cos(t * Math.PI / 24));

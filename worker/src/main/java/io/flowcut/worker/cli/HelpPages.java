@@ -28,7 +28,7 @@ final class HelpPages {
     private static final Map<String, String> COMMANDS = ImmutableMap.of(
             "Label videos", "demo select label remove models config doctor",
             "Correct and export labels", "review import export",
-            "Train a model and use it", "self-train dataset train predict",
+            "Train a model and use it", "self-train dataset train predict compare",
             "Measure quality", "evaluate ablate generate",
             "Run jobs on a cluster", "submit status result pause resume cancel retry-failed plan",
             "Operate a cluster", "worker temporal tracking gc");

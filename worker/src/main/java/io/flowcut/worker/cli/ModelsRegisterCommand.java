@@ -33,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -45,8 +46,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Enter a model that was trained elsewhere into MLflow's registry.",
             "",
-            "The first version of a name becomes the champion. A later one replaces the champion only if it scores higher on the"
-                    + " validation videos of --data. A file is first added to the model cache and tested, as by flowcut models add.",
+            "The first version of a name becomes the champion, unless it finds next to nothing in --data. A later one replaces the champion only if it scores higher on the"
+                    + " validation videos of --data, and loses no class or group. A file is first added to the model cache and tested, as by flowcut models add.",
             "",
             "An ONNX detector then runs on any worker. A Python model or an Ultralytics checkpoint can run code, so it runs only"
                     + " where it has been added to the model cache."
@@ -92,8 +93,10 @@ final class ModelsRegisterCommand extends BaseCommand {
             gather(folder, settings, storage.files());
             Optional<Contest> contest =
                     registry.contest(name, storage).map(open -> hold(open, folder, settings, storage));
-            ModelRegistration.Registered done =
-                    new ModelRegistration(name, model, contest).send(work.path(), registry.tracking(), storage.files());
+            Optional<Double> ap =
+                    contest.isEmpty() && data.isPresent() ? validate(folder, settings, storage) : Optional.empty();
+            ModelRegistration.Registered done = new ModelRegistration(name, model, contest, ap)
+                    .send(work.path(), registry.tracking(), storage.files());
             Optional<ContestScores> scores = contest.flatMap(Contest::scores);
             if (!json.wanted) {
                 scores.map(TrainingReporter::line).ifPresent(this::println);
@@ -152,21 +155,38 @@ final class ModelsRegisterCommand extends BaseCommand {
         if (data.isEmpty()) {
             return contest.preventedBy("no --data was given to compare the two on");
         }
+        return validating(
+                folder,
+                settings,
+                storage,
+                (validation, scored) -> validation.compare(
+                        scored.apply(folder.toString()),
+                        scored.apply(contest.folder()),
+                        TrainingVideos.of(contest.folder(), settings.models().open(), storage.files()),
+                        contest));
+    }
+
+    /** A first version has no rival, but has to show that it has learned something. */
+    private Optional<Double> validate(Path folder, FlowCutConfig settings, Storage storage) {
+        return validating(
+                folder, settings, storage, (validation, scored) -> validation.ap(scored.apply(folder.toString())));
+    }
+
+    /** @param work also gets a function that finds the model in a folder */
+    private <T> T validating(
+            Path folder,
+            FlowCutConfig settings,
+            Storage storage,
+            BiFunction<ModelValidation, Function<String, ScoredModel>, T> work) {
         ModelsConfig models = settings.models();
         try (ModelRuntime runtime = new ModelRuntime(models.open(), models.device(), models.threads());
                 AssembledDataset dataset =
-                        AssembledDataset.open(JobOutput.of(data.get()).uri(), storage)) {
+                        AssembledDataset.open(JobOutput.of(data.orElseThrow()).uri(), storage)) {
             Networks networks = Networks.of(runtime, Architectures.TRAINABLE, storage.files(), models.inPython());
-            Function<String, ScoredModel> scored =
-                    place -> ScoredModel.of(ModelPaths.labellingWith(place, settings, storage), networks);
-            Function<String, TrainingVideos> learned =
-                    place -> TrainingVideos.of(place, models.open(), storage.files());
-            return new ModelValidation(dataset, storage, learned.apply(folder.toString()), () -> {})
-                    .compare(
-                            scored.apply(folder.toString()),
-                            scored.apply(contest.folder()),
-                            learned.apply(contest.folder()),
-                            contest);
+            TrainingVideos learned = TrainingVideos.of(folder.toString(), models.open(), storage.files());
+            return work.apply(
+                    new ModelValidation(dataset, storage, learned, () -> {}),
+                    place -> ScoredModel.of(ModelPaths.labellingWith(place, settings, storage), networks));
         } finally {
             PythonModels.unloadUnused();
         }

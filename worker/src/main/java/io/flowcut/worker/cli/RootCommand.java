@@ -38,7 +38,8 @@ import picocli.CommandLine.ScopeType;
             "  one fully labelled frame     tracks of all such objects  label --learn-from",
             "  only video                   a model, in one command     self-train",
             "  reviewed labels or datasets  a model                     dataset, then train",
-            "  a trained model              tracks in new videos        predict"
+            "  a trained model              tracks in new videos        predict",
+            "  models and reviewed labels   their scores and errors     compare"
         },
         subcommands = {
             DemoCommand.class,
@@ -48,6 +49,7 @@ import picocli.CommandLine.ScopeType;
             PredictCommand.class,
             TrainCommand.class,
             SelfTrainCommand.class,
+            CompareCommand.class,
             ConfigCommand.class,
             DoctorCommand.class,
             GcCommand.class,

@@ -3,8 +3,10 @@ package io.flowcut.worker.cli;
 import io.flowcut.worker.config.FlowCutConfig;
 import io.flowcut.worker.jobs.client.SelectionJob;
 import io.flowcut.worker.jobs.client.Submission;
+import io.flowcut.worker.output.Output;
 import io.flowcut.workflows.api.SelectRequest;
 import io.flowcut.workflows.api.SelectResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,7 @@ import picocli.CommandLine.Parameters;
             "  flowcut select recordings/ --clips 500 --seconds 3 --out chosen",
             "  flowcut label chosen/clips.csv --out labels",
             "  flowcut select recordings/ --clips 100 --unlike labels --out chosen",
+            "  flowcut select recordings/ --clips 100 --model models:/forklifts@champion --out next",
             "",
             "Exit codes: 0 done, 1 failed, 2 usage, 3 done with skipped videos, 130/143 stopped."
         })
@@ -64,6 +67,14 @@ final class SelectCommand extends BaseCommand {
     private Optional<String> unlike = Optional.empty();
 
     @Option(
+            names = {"-m", "--model"},
+            paramLabel = "MODEL",
+            description =
+                    "Choose first the clips in which this model is probably wrong: motion without a detection, detections that come"
+                            + " and go, and uncertain scores. It may be any model that flowcut predict accepts.")
+    private Optional<String> model = Optional.empty();
+
+    @Option(
             names = "--name",
             paramLabel = "NAME",
             description = "Name of the MLflow run; default: the name of the output folder.")
@@ -94,7 +105,12 @@ final class SelectCommand extends BaseCommand {
     public Integer call() {
         SelectionJob job = new SelectionJob(
                 new SelectRequest(inputs, out, clips, seconds, unlike, Map.of(), name, replace.wanted));
-        FlowCutConfig loaded = config.load(environment(), footage.settings());
+        List<String> assignments = new ArrayList<>(footage.settings());
+        model.ifPresent(named -> assignments.add("prediction.model=" + MethodOptions.forAllWorkers(named)));
+        FlowCutConfig loaded = withModel(
+                config.load(environment(), assignments),
+                inputs,
+                storage -> detach ? storage.shared() : Output.store(storage, out));
         if (detach) {
             new Submitter(this, temporal, order.order(this), output.json)
                     .submit(job, loaded, out, Submission.Existing.RUN_AGAIN);

@@ -70,7 +70,9 @@ record TrainingReporter(Terminal terminal, OutputOptions output) {
                 100 * scores.championAp(),
                 scores.championVersion(),
                 scores.segments(),
-                scores.ap() > scores.championAp() ? "won" : "not better");
+                !scores.loss().isEmpty()
+                        ? "not promoted, since it loses " + scores.loss()
+                        : scores.ap() > scores.championAp() ? "won" : "not better");
     }
 
     private static String line(RoundResult round) {

@@ -3,6 +3,7 @@ package io.flowcut.worker.experiments;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.method.ModelNames;
 import io.flowcut.activities.training.experiments.OutputOutbox;
 import io.flowcut.mlflow.TrackingEvent;
 import io.flowcut.worker.config.ConfigSchema;
@@ -38,6 +39,9 @@ public record SelectionRun(OpenedSelection opened, SelectResult result, String d
         own.put("clips", asked.clips());
         own.put("seconds", asked.seconds());
         asked.unlike().ifPresent(output -> own.put("unlike", output));
+        asked.model()
+                .ifPresent(model ->
+                        own.put("model", ModelNames.registered(model.model()).orElse(model.model())));
         Map<String, Map<String, Object>> sections =
                 new LinkedHashMap<>(ConfigSchema.sections(ConfigSchema.keys(asked.footage())));
         sections.put("select", own);

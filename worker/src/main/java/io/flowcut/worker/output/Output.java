@@ -67,7 +67,7 @@ public final class Output {
     }
 
     /**
-     * The configured store, or else that of an output folder. The stages of a self-training share the store of the folder above them.
+     * The configured store, or else that of an output folder. The stages of a self-training, and the predictions of a comparison, share the store of the folder above them.
      *
      * @param out a folder, or {@code s3://bucket/prefix}
      */
@@ -75,7 +75,8 @@ public final class Output {
         Location folder = Location.of(out);
         List<String> stages =
                 List.of(SelfTrainStage.LABEL.folder(), SelfTrainStage.PREDICT.folder(), SelfTrainStage.COPY);
-        if (config.uri().isBlank() && stages.contains(folder.name())) {
+        if (config.uri().isBlank()
+                && (stages.contains(folder.name()) || folder.name().startsWith(OutputNames.PREDICTIONS_OF))) {
             try (AnyFiles files = new AnyFiles(config.options(""))) {
                 if (files.stat(folder.resolve(OutputNames.STORE_ABOVE)).isPresent()) {
                     return config.options(defaultStore(folder.parent().toString()));

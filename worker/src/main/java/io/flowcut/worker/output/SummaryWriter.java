@@ -313,7 +313,9 @@ final class SummaryWriter {
                         .toList(),
                 doubts,
                 result.detections().orElse(null),
-                origin);
+                origin,
+                info.source().membership().split(),
+                info.source().membership().group());
     }
 
     private static List<Model> models(List<StepStats> stats) {

@@ -189,6 +189,7 @@ public record OutputSummary(
      * @param ignored the pixels that the user left out by a region or by areas to ignore; null where there are none
      * @param complete the frames in which a person says that no object is missing
      * @param detections null unless a detector has labelled it
+     * @param split as its list has given it, like the group; else empty
      * @param doubts why its labels may be wrong, the most severe first; {@code warnings} ends with the same in words
      */
     @JsonInclude(Include.NON_NULL)
@@ -216,7 +217,9 @@ public record OutputSummary(
             List<String> warnings,
             List<Doubt> doubts,
             @Nullable DetectionCounts detections,
-            @Nullable RecordedOrigin origin) {
+            @Nullable RecordedOrigin origin,
+            @JsonInclude(Include.NON_EMPTY) String split,
+            @JsonInclude(Include.NON_EMPTY) String group) {
         public Video {
             doubts = List.copyOf(doubts);
             shots = List.copyOf(shots);

@@ -22,13 +22,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Opens a selection, and writes its output. */
-record SelectActivitiesImpl(RequestActivitiesImpl requests, StoredScans scans) implements SelectActivities {
+record SelectActivitiesImpl(RequestActivitiesImpl requests, StoredScans scans, ModelScanActivitiesImpl inspections)
+        implements SelectActivities {
 
     @Override
     public OpenedSelection openSelection(Object request) {
         return requests.asJob(progress -> new SelectionOpener(
                         RequestReader.read(request, SelectRequest.class), requests.preparation(progress))
-                .read());
+                .read(requests.registry()));
     }
 
     @Override
@@ -38,7 +39,11 @@ record SelectActivitiesImpl(RequestActivitiesImpl requests, StoredScans scans) i
             List<VideoSource> videos = new ArrayList<>();
             Preparation.forEachVideo(storage, opened.manifest(), videos::add);
             SelectResult made = new SelectionOutput(
-                            scans, opened, ScanActivitiesImpl.failures(storage.artifacts(), failures), progress)
+                            scans,
+                            opened,
+                            opened.model().map(inspections::find),
+                            ScanActivitiesImpl.failures(storage.artifacts(), failures),
+                            progress)
                     .write(videos);
 
             Location folder = Location.of(opened.output());

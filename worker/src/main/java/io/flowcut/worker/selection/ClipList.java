@@ -80,7 +80,7 @@ final class ClipList {
                 : video.uri().replace(";", "%3B");
     }
 
-    /** The cells for the settings that differ from the defaults. */
+    /** The cells for the split, the group, and the settings that differ from the defaults. */
     private Map<String, String> settingsOf(VideoSource video) {
         Map<String, String> cells = new LinkedHashMap<>();
         JsonNode usual = Json.COMPACT.valueToTree(FootageConfig.DEFAULT);
@@ -89,6 +89,9 @@ final class ClipList {
                 cells.put(name, value.asText());
             }
         });
+        Json.COMPACT
+                .<JsonNode>valueToTree(video.membership())
+                .forEachEntry((name, value) -> cells.put(name, value.asText()));
         for (String name : List.of("region", "ignore")) {
             cells.computeIfPresent(
                     name,

@@ -12,10 +12,12 @@ import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.OverwriteGuard;
 import io.flowcut.activities.select.ClipChoice;
 import io.flowcut.activities.select.ClipChooser;
+import io.flowcut.activities.select.InspectedVideo;
 import io.flowcut.activities.select.StoredScans;
 import io.flowcut.activities.video.FrameClock;
 import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.worker.report.SelectionReport;
+import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.api.SelectResult;
 import io.flowcut.workflows.dataset.VideoOutcome.FailedVideo;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -46,6 +49,7 @@ public final class SelectionOutput {
     private final Storage storage;
     private final OpenedSelection opened;
     private final OpenedSelection.Choice asked;
+    private final Optional<InspectedVideo.Model> model;
     private final Location folder;
     private final ScanReader reader;
     private final StepProgress progress;
@@ -53,9 +57,18 @@ public final class SelectionOutput {
     private final Set<VideoSource> untimed = new LinkedHashSet<>();
     private final List<String> warnings;
 
-    /** @param failed the videos that the workers could not scan */
-    public SelectionOutput(StoredScans scans, OpenedSelection opened, List<FailedVideo> failed, StepProgress progress) {
+    /**
+     * @param model that of the selection
+     * @param failed the videos that the workers could not scan
+     */
+    public SelectionOutput(
+            StoredScans scans,
+            OpenedSelection opened,
+            Optional<InspectedVideo.Model> model,
+            List<FailedVideo> failed,
+            StepProgress progress) {
         this.opened = opened;
+        this.model = model;
         this.progress = progress;
         storage = scans.storage();
         asked = opened.choice().orElseThrow();
@@ -111,9 +124,11 @@ public final class SelectionOutput {
         });
         try (ScanTable rows = new ScanTable(table)) {
             reader.forEach(inputs, read -> {
-                kept.add(read.entry());
+                List<ArtifactRef> signs = signsOf(read);
+                kept.add(read.entry().with(signs));
                 unlike.avoidIn(read, chooser);
-                add(read, chooser, rows);
+                chooser.add(read.video().path(), read.scan(), InspectedVideo.signs(storage.artifacts(), signs));
+                add(read, rows);
             });
         }
         unlike.avoidExpired(storage.artifacts(), kept, chooser);
@@ -135,14 +150,24 @@ public final class SelectionOutput {
         return choice;
     }
 
-    private void add(ScanReader.Read read, ClipChooser chooser, ScanTable rows) {
+    /** What the model has found in a video; nothing without a model. */
+    private List<ArtifactRef> signsOf(ScanReader.Read read) {
+        List<ArtifactRef> parts =
+                model.map(one -> new InspectedVideo(read.video(), one).stored()).orElse(List.of());
+        if (model.isPresent() && parts.size() < read.video().parts()) {
+            warnings.add(read.video().path() + ": has changed during the job, so the model has not seen all of it");
+        }
+        return parts;
+    }
+
+    private void add(ScanReader.Read read, ScanTable rows) {
         String path = read.video().path();
         recordings.add(read.source());
         boolean timed = read.video().listed().index().hasTimes();
         if (!timed) {
             untimed.add(read.source());
         }
-        chooser.add(path, read.scan());
+
         read.video().listed().video().warnings().forEach(warning -> warnings.add(path + ": " + warning));
         if (read.result().lostFrames() > 0) {
             warnings.add(path + ": damaged; " + Markdown.count(read.result().lostFrames(), "frame")

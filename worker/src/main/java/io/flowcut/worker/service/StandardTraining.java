@@ -104,7 +104,7 @@ record StandardTraining(Storage storage, FlowCutConfig worker, Networks shipped,
     @Override
     public void recordVideos(Path model, String dataset, NetworkConfig network) {
         try (AssembledDataset data = AssembledDataset.open(dataset, storage)) {
-            videosOf(network.weights()).plus(data.trainingDigests()).write(model);
+            data.trainingVideos(videosOf(network.weights())).write(model);
         }
     }
 

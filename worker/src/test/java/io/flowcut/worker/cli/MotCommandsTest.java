@@ -133,7 +133,11 @@ class MotCommandsTest extends CommandTest {
         for (String predicted : List.of("out", "mot")) {
             assertPerfect(1, "mot", predicted, "--class", "dog");
         }
-        assertThat(refusal("mot", "out", "--class", "cat", "--gt-class", "dog")).contains("no track has the class cat");
+        assertThat(evaluate("mot", "out", "--class", "cat", "--gt-class", "dog")
+                        .get("HOTA")
+                        .asDouble())
+                .isZero();
+        assertThat(err.toString()).contains("no predicted track has the class cat");
 
         succeed("export", path("out"), "--format", "mot", "--no-classes", "--out", path("mot"));
         assertThat(folder.resolve("mot/classes.names")).doesNotExist();
@@ -265,7 +269,9 @@ class MotCommandsTest extends CommandTest {
         assertThat(err.toString()).contains("6 rows of other classes are left out");
         assertThat(refusal("gt", "found", "--class", "coach")).contains("no class is called coach", "--gt-class");
         assertPerfect(2, "gt", "found", "--class", "coach", "--gt-class", "bus");
-        assertThat(refusal("gt", "cars", "--class", "car")).contains("no track has the class car", "--gt-class");
+        assertThat(evaluate("gt", "cars", "--class", "car").get("CLR_Re").asDouble())
+                .isZero();
+        assertThat(err.toString()).contains("no predicted track has the class car", "--gt-class");
         assertPerfect(2, "gt", "cars", "--gt-class", "car");
         assertThat(refusal("gt", "cars", "--gt-class", "tram")).contains("no object has the class tram");
 

@@ -53,6 +53,11 @@ class TrainerExamplesTest extends CommandTest {
         assertThat(json("yolo/model/card.json").at("/detector/masks").asBoolean())
                 .isTrue();
 
+        assertThat(yolo.get("warnings").toString()).contains("has learned next to nothing");
+        mlflow.post(
+                "/api/2.0/mlflow/registered-models/alias",
+                "{\"name\":\"" + name + "\",\"alias\":\"champion\",\"version\":\"1\"}");
+
         JsonNode own = command(train + "../docs/examples/torch_trainer.py --out ./own --param epochs=3");
         assertThat(own.at("/contest/championVersion").asText()).isEqualTo("1");
 

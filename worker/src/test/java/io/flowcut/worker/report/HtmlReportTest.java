@@ -144,7 +144,9 @@ class HtmlReportTest {
                         List.of(),
                         List.of(),
                         null,
-                        null))
+                        null,
+                        "",
+                        ""))
                 .toList();
         String digest = "0".repeat(64);
         return new OutputSummary(

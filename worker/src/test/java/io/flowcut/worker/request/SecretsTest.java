@@ -19,7 +19,7 @@ class SecretsTest {
         List<Object> holders = List.of(
                 requests,
                 new SelfTrainActivitiesImpl(requests, null),
-                new SelectActivitiesImpl(requests, null),
+                new SelectActivitiesImpl(requests, null, null),
                 new RequestPipeline(new StandardPipeline(environment), environment),
                 new ConfigLoader(environment),
                 new TrackingServer(environment, "1", "commit"),

@@ -151,8 +151,7 @@ class TrainerOnServiceTest {
             assertThat(lossSteps(mlflow))
                     .isEqualTo(LongStream.rangeClosed(1, STEPS).boxed().toList());
 
-            String labelling =
-                    cluster.submit(Path.of(clips, "frames"), "--detector", "models:/" + EXPERIMENT + "@champion");
+            String labelling = cluster.submit(Path.of(clips, "frames"), "--detector", "models:/" + EXPERIMENT + "/1");
             assertThat(cluster.result(labelling).exitCode()).isZero();
             assertThat(Json.COMPACT
                             .readTree(cluster.out().resolve("annotations.json").toFile())

@@ -138,7 +138,10 @@ class TwoWeeksTest {
             assemble(1);
             TrainResult first = train(1, 2, "").getResult(TrainResult.class);
             assertThat(first.contest()).isEmpty();
-            assertThat(first.warnings()).isEmpty();
+            assertThat(first.warnings()).singleElement().asString().contains("has learned next to nothing");
+            mlflow.post(
+                    "/api/2.0/mlflow/registered-models/alias",
+                    "{\"name\":\"mice\",\"alias\":\"champion\",\"version\":\"1\"}");
 
             String expired = side(1, "train").get(1);
             Files.delete(folder.resolve("videos/" + expired + ".mp4"));

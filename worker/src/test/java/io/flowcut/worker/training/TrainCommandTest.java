@@ -287,7 +287,7 @@ class TrainCommandTest {
     @Test
     void theChampionIsScoredOnThisWeeksValidationVideosAlsoByATrainingThatMissedTheRegistry() throws Exception {
         lastLine(run(
-                "contest", mlflow.uri(), new FakeTraining(), train("first", "contested", "--set=training.steps=20")));
+                "contest", mlflow.uri(), new FakeTraining(), train("first", "contested", "--set=training.steps=40")));
         Path grown = AssembledFolder.write(folder.resolve("grown"));
         Files.writeString(grown.resolve("val.json"), "{\"videos\": []}");
         List<String> second = List.of(
@@ -298,7 +298,7 @@ class TrainCommandTest {
                 folder.resolve("second").toString(),
                 "--register=contested",
                 "--json",
-                "--set=training.steps=40");
+                "--set=training.steps=60");
         FakeTraining training = new FakeTraining();
 
         lastLine(TrainingProgram.run(
@@ -318,14 +318,14 @@ class TrainCommandTest {
                     .isEqualTo(again == 0);
         }
 
-        assertThat(training.steps).hasValue(40);
+        assertThat(training.steps).hasValue(60);
         String champion = "/api/2.0/mlflow/registered-models/alias?name=contested&alias=champion";
         JsonNode version = mlflow.get(champion).get("model_version");
         assertThat(version.get("version").asText()).isEqualTo("2");
         assertThat(mlflow.get("/api/2.0/mlflow/runs/get?run_id="
                                 + version.get("run_id").asText())
                         .toString())
-                .contains("contest/AP", "contest/championAP", "version 2 has an AP of 16.7, and version 1 of 9.1");
+                .contains("contest/AP", "contest/championAP", "version 2 has an AP of 23.1, and version 1 of 16.7");
     }
 
     @Test

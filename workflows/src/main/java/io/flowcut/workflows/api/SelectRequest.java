@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param clips how many clips to choose; empty: {@value #DEFAULT_CLIPS}
  * @param seconds the length of a clip; empty: {@value #DEFAULT_SECONDS}
  * @param unlike the output folder of a labelling job, whose videos the clips are to differ from
- * @param settings the {@code footage} settings that differ from the defaults, such as {@code footage.region}
+ * @param settings the {@code footage} settings that differ from the defaults, such as {@code footage.region}. With {@code prediction.model}, the clips in
+ *     which that model is probably wrong come first
  * @param name name of the MLflow run; empty: that of the output folder
  * @param replace whether the job may overwrite files that FlowCut did not write, or that were edited since
  */

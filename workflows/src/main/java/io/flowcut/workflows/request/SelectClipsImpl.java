@@ -14,6 +14,7 @@ import io.flowcut.workflows.select.ScanState;
 import io.flowcut.workflows.select.ScanWindow;
 import io.flowcut.workflows.select.SelectionOverview;
 import io.temporal.failure.TemporalFailure;
+import io.temporal.workflow.Workflow;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +44,25 @@ public final class SelectClipsImpl extends StagedWorkflow implements RequestWork
                 .orElse(null);
     }
 
-    private Optional<SelectResult> select(Object request, OpenedSelection opened, @Nullable ScanState earlier) {
+    /** The weights that a model in Python reads from outside its folder may have been replaced. */
+    private static OpenedSelection withCurrentWeights(OpenedSelection opened) {
+        return opened.model()
+                .filter(model -> model.python()
+                        .filter(python -> python.weights().isEmpty())
+                        .isPresent())
+                .map(model -> opened.with(ScanWindow.onGpu()
+                        .to("Check the model")
+                        .checkModelOfScan(model, Workflow.getInfo().getRunId())))
+                .orElse(opened);
+    }
+
+    private Optional<SelectResult> select(Object request, OpenedSelection given, @Nullable ScanState earlier) {
+        OpenedSelection opened = earlier == null ? withCurrentWeights(given) : given;
         videos = opened.videos();
         enter("scan");
         ScanState before = earlier != null ? earlier : ScanWindow.begin(opened.manifest());
         resumeClock(before.startedMillis());
-        scan = Optional.of(new ScanWindow(this, opened.videos(), before));
+        scan = Optional.of(new ScanWindow(this, opened, before));
         ScanState scanned = scan.get().run();
         if (!scan.get().isComplete()) {
             Memos.continueAsNew(request, opened, scanned);

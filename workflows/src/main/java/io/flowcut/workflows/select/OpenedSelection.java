@@ -2,8 +2,12 @@ package io.flowcut.workflows.select;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.config.Settings;
+import io.flowcut.workflows.upgrade.Added;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -32,6 +36,7 @@ public record OpenedSelection(
      * @param footage the settings of the request, which the manifest has already applied to each video
      * @param replace whether files of the user may be overwritten
      * @param warnings about the inputs
+     * @param model the clips in which it is probably wrong are preferred
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Choice(
@@ -41,5 +46,21 @@ public record OpenedSelection(
             Optional<String> unlike,
             FootageConfig footage,
             boolean replace,
-            List<String> warnings) {}
+            List<String> warnings,
+            @Added Optional<DetectorConfig> model) {
+        public Choice {
+            model = model == null ? Optional.empty() : model;
+        }
+    }
+
+    /** The model whose errors are looked for, if there is one. */
+    public Optional<DetectorConfig> model() {
+        return choice.flatMap(Choice::model);
+    }
+
+    public OpenedSelection with(DetectorConfig model) {
+        Choice changed = Settings.with(choice.orElseThrow(), Map.of("model", Optional.of(model)));
+        return new OpenedSelection(
+                name, output, manifest, videos, Optional.of(changed), searchAttributes, startedMillis);
+    }
 }

@@ -17,7 +17,14 @@ public interface ScanActivities {
      * @param parts all that it has
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record OpenedVideo(int parts, int first, int end) {}
+    record OpenedVideo(int parts, int first, int end) {
+        /** @param missing the numbers of the parts that the store lacks, ascending */
+        public static OpenedVideo lacking(int parts, int[] missing) {
+            return missing.length == 0
+                    ? new OpenedVideo(parts, 0, 0)
+                    : new OpenedVideo(parts, missing[0], missing[missing.length - 1] + 1);
+        }
+    }
 
     /** Divides a video into parts, and looks which of these the store lacks. A video of one part is scanned at once. */
     OpenedVideo openScan(VideoSource video);

@@ -6,6 +6,7 @@ import io.flowcut.workflows.HistoryBudget;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.StagedWorkflow;
 import io.flowcut.workflows.TaskQueues;
+import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.dataset.DatasetActivities;
 import io.flowcut.workflows.dataset.DatasetActivities.PlacedVideo;
@@ -54,6 +55,7 @@ public final class ScanWindow {
     private final StagedWorkflow workflow;
     private final ScanState before;
     private final int videos;
+    private final Optional<DetectorConfig> model;
     private final Deque<PlacedVideo> page = new ArrayDeque<>();
     private final Deque<Parts> waiting;
 
@@ -68,9 +70,10 @@ public final class ScanWindow {
     private long parts;
     private long reused;
 
-    public ScanWindow(StagedWorkflow workflow, int videos, ScanState before) {
+    public ScanWindow(StagedWorkflow workflow, OpenedSelection selection, ScanState before) {
         this.workflow = workflow;
-        this.videos = videos;
+        videos = selection.videos();
+        model = selection.model();
         this.before = before;
         waiting = new ArrayDeque<>(before.waiting());
         next = before.opened();
@@ -98,6 +101,10 @@ public final class ScanWindow {
 
     private static <A> ActivityStubs<A> onCpu(Class<A> type) {
         return ActivityStubs.on(TaskQueues.CPU, type, HEARTBEAT_SECONDS);
+    }
+
+    public static ActivityStubs<ModelScanActivities> onGpu() {
+        return ActivityStubs.on(TaskQueues.GPU, ModelScanActivities.class, HEARTBEAT_SECONDS);
     }
 
     /** Returns when no step is running any more, also where it fails or is cancelled. */
@@ -135,7 +142,10 @@ public final class ScanWindow {
 
     private void startSteps() {
         Optional<Capacity> capacity = Capacity.of(PipelineConfig.DEFAULT);
-        while (!isComplete() && HistoryBudget.allows((running + OTHER_STEPS) * HistoryBudget.EVENTS_PER_ACTIVITY)) {
+        // With a model, each part takes two activities.
+        int each = model.isPresent() ? 2 : 1;
+        while (!isComplete()
+                && HistoryBudget.allows((each * running + OTHER_STEPS) * HistoryBudget.EVENTS_PER_ACTIVITY)) {
             workflow.awaitRunning();
             // A worker that is alone is limited by its slots.
             int most = Math.min(MOST_RUNNING, capacity.map(Capacity::videos).orElse(MOST_RUNNING));
@@ -164,8 +174,10 @@ public final class ScanWindow {
         next++;
         start(video, () -> {
             try {
-                OpenedVideo found =
-                        scans.to("Open " + Markdown.code(video.videoId())).openScan(video);
+                String summary = "Open " + Markdown.code(video.videoId());
+                OpenedVideo found = model.isPresent()
+                        ? onCpu(ModelScanActivities.class).to(summary).openInspection(video, model.get())
+                        : scans.to(summary).openScan(video);
                 parts += found.parts();
                 reused += found.parts() > 1 ? found.parts() - (found.end() - found.first()) : 0;
                 if (found.first() < found.end()) {
@@ -185,9 +197,11 @@ public final class ScanWindow {
         scanning.add(left.video().videoId());
         start(left.video(), () -> {
             try {
-                scans.to("Scan part " + (left.first() + 1) + " of "
-                                + Markdown.code(left.video().videoId()))
-                        .scanPart(left.video(), left.first());
+                String part = "part " + (left.first() + 1) + " of "
+                        + Markdown.code(left.video().videoId());
+                scans.to("Scan " + part).scanPart(left.video(), left.first());
+                model.ifPresent(
+                        one -> onGpu().to("Run the model in " + part).inspectPart(left.video(), left.first(), one));
             } finally {
                 scanning.remove(left.video().videoId());
             }

@@ -36,8 +36,7 @@ public record Contest(
         return new Contest(version, createdMillis, folder, Optional.empty(), cause, List.of());
     }
 
-    public Contest scored(Validation model, Validation champion, List<String> doubts) {
-        ContestScores both = new ContestScores(model.ap(), champion.ap(), version, model.segments());
+    public Contest scored(ContestScores both, List<String> doubts) {
         return new Contest(version, createdMillis, folder, Optional.of(both), "", doubts);
     }
 }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param step steps that the model was trained for
  * @param timeMillis when it was validated first, in milliseconds since 1970; the same for a metric that was found in the
  *     store
- * @param ap50 average precision of tracks at an IoU of 0.5, in [0, 1]
+ * @param ap50 average precision in single frames at an IoU of 0.5, in [0, 1]
  * @param ap average precision over the IoUs 0.5 to 0.95, in [0, 1]
  * @param segments segments of validation videos that it was validated on
  * @param samples image of some predictions
@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param leftOut a digest of the validation videos that were left out; empty where none was
  * @param warnings what was left out, and what makes the metrics doubtful
  * @param ofBoxes whether the model gives no masks, so that the metrics compare boxes
+ * @param parts the AP50 of each class and group in which a later model must not be clearly worse
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Validation(
@@ -37,13 +38,42 @@ public record Validation(
         @Added Map<String, Double> classes,
         @Added String leftOut,
         @Added List<String> warnings,
-        @Added boolean ofBoxes) {
+        @Added boolean ofBoxes,
+        @Added Map<String, Double> parts) {
 
     public Validation {
         score = score == null ? Optional.empty() : score;
         classes = classes == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(classes));
         leftOut = leftOut == null ? "" : leftOut;
+        parts = parts == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(parts));
         warnings = warnings == null ? List.of() : List.copyOf(warnings);
+    }
+
+    /** Of masks, and without parts. */
+    public Validation(
+            long step,
+            long timeMillis,
+            double ap50,
+            double ap,
+            int segments,
+            Optional<ArtifactRef> samples,
+            Optional<Double> score,
+            Map<String, Double> classes,
+            String leftOut,
+            List<String> warnings) {
+        this(
+                step,
+                timeMillis,
+                ap50,
+                ap,
+                segments,
+                samples,
+                score,
+                classes,
+                leftOut,
+                warnings,
+                /* ofBoxes= */ false,
+                Map.of());
     }
 
     /** With nothing left out. */
@@ -56,7 +86,7 @@ public record Validation(
             Optional<ArtifactRef> samples,
             Optional<Double> score,
             Map<String, Double> classes) {
-        this(step, timeMillis, ap50, ap, segments, samples, score, classes, "", List.of(), /* ofBoxes= */ false);
+        this(step, timeMillis, ap50, ap, segments, samples, score, classes, "", List.of());
     }
 
     /** Without classes. */
@@ -89,13 +119,14 @@ public record Validation(
                 classes,
                 leftOut,
                 warnings,
-                ofBoxes);
+                ofBoxes,
+                parts);
     }
 
     /** This validation for the model of a step, at a time. */
     public Validation at(long modelStep, long millis) {
         return new Validation(
-                modelStep, millis, ap50, ap, segments, samples, score, classes, leftOut, warnings, ofBoxes);
+                modelStep, millis, ap50, ap, segments, samples, score, classes, leftOut, warnings, ofBoxes, parts);
     }
 
     /** False where nothing was left to validate on; the warnings then say why. */

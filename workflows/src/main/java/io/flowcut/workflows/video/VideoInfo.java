@@ -91,7 +91,8 @@ public record VideoInfo(
 
     /** The same video at the place where it lies now. */
     public VideoInfo at(String uri) {
-        return from(new VideoSource(source.videoId(), uri, source.frameList(), source.choice(), source.prompts()));
+        return from(new VideoSource(source.videoId(), uri, source.frameList(), source.choice(), source.prompts())
+                .with(source.membership()));
     }
 
     public VideoInfo from(VideoSource other) {

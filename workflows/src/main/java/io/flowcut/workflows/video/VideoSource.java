@@ -29,7 +29,8 @@ public record VideoSource(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Choice> choice,
         @Added Optional<PromptsConfig.Labels> prompts,
         @Added int planVersion,
-        @Added boolean listOnly)
+        @Added boolean listOnly,
+        @Added Membership membership)
         implements Strict {
 
     public VideoSource {
@@ -37,6 +38,7 @@ public record VideoSource(
         // Earlier releases wrote none.
         choice = choice == null ? Optional.empty() : choice.filter(one -> !one.equals(Choice.DEFAULT));
         prompts = prompts == null ? Optional.empty() : prompts;
+        membership = membership == null ? Membership.DEFAULT : membership;
     }
 
     /** A video outside of its workflow. */
@@ -46,7 +48,7 @@ public record VideoSource(
             Optional<ArtifactRef> frameList,
             Optional<Choice> choice,
             Optional<PromptsConfig.Labels> prompts) {
-        this(videoId, uri, frameList, choice, prompts, 0, /* listOnly= */ false);
+        this(videoId, uri, frameList, choice, prompts, 0, /* listOnly= */ false, Membership.DEFAULT);
     }
 
     /** A video with the default settings. */
@@ -120,18 +122,23 @@ public record VideoSource(
                 stack,
                 earlier,
                 choice.orElse(Choice.DEFAULT).fault());
-        return new VideoSource(videoId, uri, frameList, Optional.of(changed), prompts, planVersion, listOnly);
+        return new VideoSource(
+                videoId, uri, frameList, Optional.of(changed), prompts, planVersion, listOnly, membership);
     }
 
     public VideoSource with(PromptsConfig.Labels labels) {
-        return new VideoSource(videoId, uri, frameList, choice, Optional.of(labels), planVersion, listOnly);
+        return new VideoSource(videoId, uri, frameList, choice, Optional.of(labels), planVersion, listOnly, membership);
+    }
+
+    public VideoSource with(Membership other) {
+        return new VideoSource(videoId, uri, frameList, choice, prompts, planVersion, listOnly, other);
     }
 
     public VideoSource withPlanVersion(int version) {
-        return new VideoSource(videoId, uri, frameList, choice, prompts, version, listOnly);
+        return new VideoSource(videoId, uri, frameList, choice, prompts, version, listOnly, membership);
     }
 
     public VideoSource withListOnly(boolean only) {
-        return new VideoSource(videoId, uri, frameList, choice, prompts, planVersion, only);
+        return new VideoSource(videoId, uri, frameList, choice, prompts, planVersion, only, membership);
     }
 }

@@ -41,8 +41,8 @@ class SelectClipsWorkflowTest {
         @Override
         public OpenedSelection openSelection(Object request) {
             await(() -> mayOpen.getCount() == 0);
-            var choice =
-                    new OpenedSelection.Choice(videos, 5, 3, Optional.empty(), FootageConfig.DEFAULT, false, List.of());
+            var choice = new OpenedSelection.Choice(
+                    videos, 5, 3, Optional.empty(), FootageConfig.DEFAULT, false, List.of(), Optional.empty());
             return new OpenedSelection(
                     "chosen", "file:/chosen/", FakeSteps.ref("manifest"), videos, Optional.of(choice), false, 1);
         }

@@ -138,8 +138,7 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
                 score.apply(request),
                 Map.of(),
                 "",
-                warnings,
-                false);
+                warnings);
     }
 
     @Override

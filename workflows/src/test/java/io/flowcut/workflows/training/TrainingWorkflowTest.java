@@ -156,10 +156,7 @@ class TrainingWorkflowTest {
     @Test
     void theBestModelMeetsTheChampionBeforeMlflowHearsOfTheEnd(TestWorkflowEnvironment environment) {
         steps.figure = request -> request.step() == 20 ? 0.9 : 0.5;
-        steps.contest = open -> open.scored(
-                new Validation(0, 0, 1, 0.8, 7, Optional.empty()),
-                new Validation(0, 0, 1, 0.6, 7, Optional.empty()),
-                List.of("a doubt"));
+        steps.contest = open -> open.scored(new ContestScores(0.8, 0.6, open.version(), 7), List.of("a doubt"));
         TrainResult result = start(environment).trainModel(withChampion(request(40, 20, 0, 1)));
         assertThat(steps.calls).endsWith("publish 1", "contest with file:/store/model-1-20", "FINISHED");
         assertThat(result.contest()).contains(new ContestScores(0.8, 0.6, "3", 7));

@@ -127,4 +127,10 @@ public final class OutputNames {
     public static final String REGIONS = OWN + "/regions";
 
     private OutputNames() {}
+
+    /** Begins the name of each output folder in which a comparison keeps the predictions of a model. */
+    public static final String PREDICTIONS_OF = "predicted-";
+
+    /** The list of the videos that the models of a comparison predict. */
+    public static final String COMPARED_VIDEOS = OWN + "/compared-videos.jsonl";
 }

@@ -2,10 +2,14 @@ package io.flowcut.activities.evaluation.mot;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.ListMultimap;
+import io.flowcut.activities.base.storage.ComputedList;
 import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.base.storage.Parallel;
+import io.flowcut.activities.evaluation.Predictions;
 import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.DatasetPart;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
@@ -16,6 +20,7 @@ import io.flowcut.activities.formats.pairing.Pairing;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.StoredSummary;
+import io.flowcut.workflows.video.FrameRange;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -38,7 +44,7 @@ public final class MotEvaluator {
     private final MotOptions options;
     private final Map<String, Path> texts;
     private final Optional<LabelledDataset> dataset;
-    private final Map<String, LabelledVideo> videos = new LinkedHashMap<>();
+
     private final Set<String> notes = new LinkedHashSet<>();
     private final Pairing pairing = new Pairing();
     private boolean categorySeen;
@@ -52,13 +58,15 @@ public final class MotEvaluator {
 
     private record Frame(List<MotDetection> truth, List<MotDetection> predicted) {}
 
+    /** @param has whether a frame, counted from 1, is within the range that was labelled */
+    private record Clip(String name, Sequence tracks, IntPredicate has) {}
+
     /** @param predicted an output of {@code flowcut label} or another dataset with masks, or MOTChallenge or MOTS text */
     public MotEvaluator(Path predicted, MotOptions options) {
         this.predicted = predicted;
         this.options = options;
         texts = DatasetFinder.isLabels(predicted) ? Map.of() : DatasetFinder.motTexts(predicted);
         dataset = texts.isEmpty() ? Optional.of(open(predicted)) : Optional.empty();
-        dataset.ifPresent(all -> all.videos().forEach(video -> videos.putIfAbsent(video.name(), video)));
     }
 
     private static LabelledDataset open(Path path) {
@@ -76,7 +84,9 @@ public final class MotEvaluator {
                 Optional.of(groundTruth).filter(MotEvaluator::isOutput).map(MotEvaluator::open);
         Map<String, Path> files = output.map(all -> sequences(all, groundTruth))
                 .orElseGet(() -> DatasetFinder.groundTruth(groundTruth, options.masks()));
-        Map<String, String> partners = partners(files.keySet());
+        ListMultimap<String, LabelledVideo> videos =
+                dataset.map(all -> Predictions.byRecording(all, files.keySet())).orElse(ImmutableListMultimap.of());
+        Map<String, String> partners = partners(files.keySet(), dataset.isPresent() ? videos.keySet() : texts.keySet());
         Map<String, Path> scored = only(files, partners.keySet()::contains);
         Map<String, Sequence> truths = output.map(all -> readTruth(all, scored)).orElseGet(() -> readTruth(scored));
         Map<String, Sequence> found = MotText.read(only(texts, partners::containsValue));
@@ -102,49 +112,63 @@ public final class MotEvaluator {
         Map<String, MotScores> scores = new LinkedHashMap<>();
         truths.forEach((name, truth) -> {
             String partner = Objects.requireNonNull(partners.get(name));
-            Sequence tracks = dataset.isPresent()
-                    ? tracks(dataset.get(), partner, masks)
-                    : Objects.requireNonNull(found.get(partner));
             Preprocessing rules =
                     new Preprocessing(name, masks, options.centres(), classes.benchmark(), classes.in(truth));
-            requireFit(truth, tracks, rules);
-            Predicate<MotDetection> wanted = classes.inPredictions(predicted, firstClass, truth, tracks);
-            IntUnaryOperator place = places(name, truth, tracks, first);
-            Overlaps overlaps = new Overlaps();
-            FrameSize size = truth.size();
-            long pixels = size == null ? 0 : (long) size.width() * size.height();
-            frames(truth, tracks, first, info)
-                    .boxed()
-                    .gather(Parallel.mapOnAllCores(
-                            pixels,
-                            frame -> new Frame(
-                                    truth.detections().apply(frame),
-                                    tracks.detections().apply(place.applyAsInt(frame)))))
-                    .forEach(frame -> {
-                        List<MotDetection> inFrame = frame.predicted().stream()
-                                .filter(one -> !(one.ignored() && tracks.masks()))
-                                .filter(wanted)
-                                .toList();
-                        categorySeen |= !inFrame.isEmpty();
-                        rules.add(frame.truth(), inFrame, overlaps);
-                    });
-            scores.put(name, MotScores.of(overlaps));
+            List<Clip> clips = dataset.isPresent()
+                    ? ComputedList.of(videos.get(partner), video -> clip(dataset.get(), video, masks))
+                    : List.of(new Clip(name, Objects.requireNonNull(found.get(partner)), _ -> true));
+            for (Clip clip : clips) {
+                Sequence tracks = clip.tracks();
+                requireFit(truth, tracks, rules);
+                IntUnaryOperator place = places(name, truth, tracks, first);
+                IntStream frames = frames(truth, tracks, first, info)
+                        .filter(frame -> clip.has().test(place.applyAsInt(frame)));
+                Predicate<MotDetection> wanted = classes.inPredictions(predicted, firstClass, truth, tracks);
+                scores.put(clips.size() == 1 ? name : clip.name(), score(truth, tracks, frames, place, wanted, rules));
+            }
         });
         if (options.category().isPresent() && !categorySeen) {
-            String advice = "; --gt-class without --class scores all tracks against a class";
-            throw badInput(
-                    predicted, "no track has the class " + options.category().get() + advice);
+            notes.add("no predicted track has the class " + options.category().get()
+                    + "; --gt-class without --class scores all tracks against a class");
         }
-        if (scores.size() < files.size()) {
-            notes.add(scores.size() + " of " + files.size() + " sequences were scored; the others have no predictions");
+        if (truths.size() < files.size()) {
+            notes.add(truths.size() + " of " + files.size() + " sequences were scored; the others have no predictions");
         }
         notes.addAll(pairing.notes());
         return new Result(masks, scores, List.copyOf(notes));
     }
 
+    /** @param place gives the number of a ground-truth frame among the predictions */
+    private MotScores score(
+            Sequence truth,
+            Sequence tracks,
+            IntStream frames,
+            IntUnaryOperator place,
+            Predicate<MotDetection> wanted,
+            Preprocessing rules) {
+        Overlaps overlaps = new Overlaps();
+        FrameSize size = truth.size();
+        long pixels = size == null ? 0 : (long) size.width() * size.height();
+        frames.boxed()
+                .gather(Parallel.mapOnAllCores(
+                        pixels,
+                        frame -> new Frame(
+                                truth.detections().apply(frame),
+                                tracks.detections().apply(place.applyAsInt(frame)))))
+                .forEach(frame -> {
+                    List<MotDetection> inFrame = frame.predicted().stream()
+                            .filter(one -> !(one.ignored() && tracks.masks()))
+                            .filter(wanted)
+                            .toList();
+                    categorySeen |= !inFrame.isEmpty();
+                    rules.add(frame.truth(), inFrame, overlaps);
+                });
+        return MotScores.of(overlaps);
+    }
+
     /** For each sequence of the ground truth that has predictions, their name. A single one on both sides may have any. */
-    private Map<String, String> partners(Set<String> sequences) {
-        List<String> names = List.copyOf(dataset.isPresent() ? videos.keySet() : texts.keySet());
+    private Map<String, String> partners(Set<String> sequences, Set<String> predictions) {
+        List<String> names = List.copyOf(predictions);
         String first = sequences.iterator().next();
         if (sequences.size() == 1 && names.size() == 1) {
             return Map.of(first, names.get(0));
@@ -238,12 +262,20 @@ public final class MotEvaluator {
         }
     }
 
-    private Sequence tracks(LabelledDataset all, String name, boolean masks) {
-        LabelledVideo video = Objects.requireNonNull(videos.get(name));
-        if (!all.coverage(video).equals(Coverage.all(video.frames()))) {
+    private Clip clip(LabelledDataset all, LabelledVideo video, boolean masks) {
+        Coverage coverage = all.coverage(video);
+        FrameRange range = coverage.span();
+        boolean whole = range.size() == video.frames();
+        if (!whole) {
+            notes.add("each clip is scored in its own range of frames");
+        }
+        if (coverage.ignored() != null || coverage.frames().count() < range.size()) {
             notes.add("objects in frames or regions that were not labelled count as missed");
         }
-        return Sequence.ofTracks(predicted, all, video, masks);
+        return new Clip(
+                video.name(),
+                Sequence.ofTracks(predicted, all, video, masks),
+                frame -> whole || (range.first() < frame && frame <= range.end()));
     }
 
     private static void requireFit(Sequence truth, Sequence found, Preprocessing rules) {

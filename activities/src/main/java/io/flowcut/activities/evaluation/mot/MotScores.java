@@ -2,12 +2,14 @@ package io.flowcut.activities.evaluation.mot;
 
 import io.flowcut.activities.evaluation.mot.Overlaps.Overlap;
 import io.flowcut.activities.evaluation.mot.Overlaps.Pair;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToDoubleBiFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
@@ -29,6 +31,29 @@ public final class MotScores {
     private long identityMatches;
 
     private MotScores() {}
+
+    /** Collects a sequence whose frames the caller has compared. */
+    public static final class Frames {
+        private final Overlaps sequence = new Overlaps();
+
+        /** @param iou of an object and a track, by their indices in the two lists of ids */
+        public void add(List<Long> objects, List<Long> tracks, ToDoubleBiFunction<Integer, Integer> iou) {
+            List<Overlap> overlaps = new ArrayList<>();
+            for (int i = 0; i < objects.size(); i++) {
+                for (int j = 0; j < tracks.size(); j++) {
+                    double overlap = iou.applyAsDouble(i, j);
+                    if (overlap > 0) {
+                        overlaps.add(new Overlap(new Pair(objects.get(i), tracks.get(j)), overlap));
+                    }
+                }
+            }
+            sequence.add(objects, tracks, overlaps);
+        }
+
+        public MotScores scores() {
+            return of(sequence);
+        }
+    }
 
     static MotScores of(Overlaps sequence) {
         MotScores scores = new MotScores();

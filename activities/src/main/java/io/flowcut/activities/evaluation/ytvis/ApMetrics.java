@@ -19,9 +19,6 @@ import java.util.stream.Stream;
  */
 public record ApMetrics(
         Map<String, Double> summary, List<Double> precisionByThreshold, List<Double> recallByThreshold) {
-    /** The most results of a video that count. */
-    static final int MOST_RESULTS = 100;
-
     private static final double NONE = -1;
     private static final int AT_50 = 0;
     private static final int AT_75 = 5;
@@ -30,7 +27,7 @@ public record ApMetrics(
 
     /** @param curves gives those of the categories that are averaged, in a range of areas with a number of results of each video */
     static ApMetrics of(BiFunction<Area, Integer, List<PrecisionCurve>> curves) {
-        List<PrecisionCurve> all = curves.apply(Area.ALL, MOST_RESULTS);
+        List<PrecisionCurve> all = curves.apply(Area.ALL, VideoMatches.MOST_RESULTS);
         List<Double> precisions = new ArrayList<>();
         List<Double> recalls = new ArrayList<>();
         for (int t = 0; t < VideoMatches.IOU.length; t++) {
@@ -45,11 +42,13 @@ public record ApMetrics(
         summary.put("AP", mean(all, precision));
         summary.put("AP50", precisions.get(AT_50));
         summary.put("AP75", precisions.get(AT_75));
-        SIZES.forEach((size, range) -> summary.put("AP" + size, mean(curves.apply(range, MOST_RESULTS), precision)));
-        for (int results : List.of(1, 10, MOST_RESULTS)) {
+        SIZES.forEach((size, range) ->
+                summary.put("AP" + size, mean(curves.apply(range, VideoMatches.MOST_RESULTS), precision)));
+        for (int results : List.of(1, 10, VideoMatches.MOST_RESULTS)) {
             summary.put("AR" + results, mean(curves.apply(Area.ALL, results), recall));
         }
-        SIZES.forEach((size, range) -> summary.put("AR" + size, mean(curves.apply(range, MOST_RESULTS), recall)));
+        SIZES.forEach((size, range) ->
+                summary.put("AR" + size, mean(curves.apply(range, VideoMatches.MOST_RESULTS), recall)));
         return new ApMetrics(summary, precisions, recalls);
     }
 

@@ -6,6 +6,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Precision over recall of one category in one range of areas (COCO's evaluation: 101 points, precision made to fall).
@@ -13,11 +17,11 @@ import java.util.Optional;
  * @param precision by IoU threshold, then by recall
  * @param recall the highest recall, by IoU threshold
  */
-record PrecisionCurve(double[][] precision, double[] recall) {
+public record PrecisionCurve(double[][] precision, double[] recall) {
     /** Recall at which precision is read: 0 to 1. */
     private static final double[] RECALL = evenly(0, 1, 101);
 
-    private record Hit(double score, int matched, int ignored) {}
+    private record Hit(int video, double score, int matched, int ignored) {}
 
     /**
      * The curve over all videos; empty when there is no true object that counts.
@@ -26,39 +30,66 @@ record PrecisionCurve(double[][] precision, double[] recall) {
      * @param maxResults best results of each video that count
      */
     static Optional<PrecisionCurve> of(List<VideoMatches> videos, int maxResults) {
-        List<Hit> hits = new ArrayList<>();
-        int truths = 0;
-        for (VideoMatches video : videos) {
-            truths += video.truths();
-            for (int d = 0; d < Math.min(maxResults, video.scores().length); d++) {
-                hits.add(new Hit(video.scores()[d], video.matched()[d], video.ignored()[d]));
+        return new Ranking(videos, maxResults).curve(_ -> 1);
+    }
+
+    /** The results of some videos by falling score. They are sorted once for any number of curves. */
+    public static final class Ranking {
+        private final List<VideoMatches> videos;
+        private final List<Hit> hits = new ArrayList<>();
+
+        public Ranking(List<VideoMatches> videos, int maxResults) {
+            this.videos = videos;
+            for (int v = 0; v < videos.size(); v++) {
+                VideoMatches video = videos.get(v);
+                for (int d = 0; d < Math.min(maxResults, video.scores().length); d++) {
+                    hits.add(new Hit(v, video.scores()[d], video.matched()[d], video.ignored()[d]));
+                }
             }
+            // The sort is stable, so that equal scores stay in the order of the videos.
+            hits.sort(Comparator.comparingDouble(Hit::score).reversed());
         }
-        if (truths == 0) {
-            return Optional.empty();
-        }
-        // The sort is stable, so that equal scores stay in the order of the videos.
-        hits.sort(Comparator.comparingDouble(Hit::score).reversed());
-        double[][] precision = new double[VideoMatches.IOU.length][];
-        double[] recall = new double[precision.length];
-        for (int t = 0; t < precision.length; t++) {
-            int found = 0;
-            int counted = 0;
+
+        /** @param copies how often the video with each index counts */
+        public Optional<PrecisionCurve> curve(IntUnaryOperator copies) {
+            long truths = IntStream.range(0, videos.size())
+                    .mapToLong(v -> (long) copies.applyAsInt(v) * videos.get(v).truths())
+                    .sum();
+            if (truths == 0) {
+                return Optional.empty();
+            }
+            double[][] precision = new double[VideoMatches.IOU.length][];
+            double[] recall = new double[precision.length];
             double[] recallAt = new double[hits.size()];
             double[] precisionAt = new double[hits.size()];
-            for (int i = 0; i < recallAt.length; i++) {
-                Hit hit = hits.get(i);
-                if ((hit.ignored() >> t & 1) == 0) {
-                    counted++;
-                    found += hit.matched() >> t & 1;
+            for (int t = 0; t < precision.length; t++) {
+                long found = 0;
+                long counted = 0;
+                for (int i = 0; i < recallAt.length; i++) {
+                    Hit hit = hits.get(i);
+                    if ((hit.ignored() >> t & 1) == 0) {
+                        long weight = copies.applyAsInt(hit.video());
+                        counted += weight;
+                        found += weight * (hit.matched() >> t & 1);
+                    }
+                    recallAt[i] = (double) found / truths;
+                    precisionAt[i] = found / (counted + Math.ulp(1.0));
                 }
-                recallAt[i] = (double) found / truths;
-                precisionAt[i] = found / (counted + Math.ulp(1.0));
+                recall[t] = (double) found / truths;
+                precision[t] = sampled(recallAt, precisionAt);
             }
-            recall[t] = (double) found / truths;
-            precision[t] = sampled(recallAt, precisionAt);
+            return Optional.of(new PrecisionCurve(precision, recall));
         }
-        return Optional.of(new PrecisionCurve(precision, recall));
+    }
+
+    /** The average precision over all thresholds. */
+    public double ap() {
+        return Stream.of(precision).flatMapToDouble(DoubleStream::of).average().orElseThrow();
+    }
+
+    /** The average precision at an IoU of 0.5. */
+    public double ap50() {
+        return DoubleStream.of(precision[0]).average().orElseThrow();
     }
 
     /** Rounded as NumPy's linspace rounds. */

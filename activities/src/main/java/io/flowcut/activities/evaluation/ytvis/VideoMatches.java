@@ -1,10 +1,10 @@
 package io.flowcut.activities.evaluation.ytvis;
 
+import com.google.common.primitives.Booleans;
+import com.google.common.primitives.Doubles;
+import com.google.common.primitives.Ints;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.objects.Track;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -18,7 +18,9 @@ import java.util.function.IntPredicate;
  * @param ignored per result, at which thresholds it counts neither as a hit nor as a miss
  * @param truths number of true objects that must be found
  */
-record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
+public record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
+    /** The most results of a video or an image that count. */
+    public static final int MOST_RESULTS = 100;
     /** IoU above which a result is a hit: 0.5 to 0.95. */
     static final double[] IOU = PrecisionCurve.evenly(0.5, 0.95, 10);
 
@@ -52,12 +54,6 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
         static Instance of(VisFile.Entry entry, List<Optional<Rle>> masks) {
             double area = entry.area() >= 0 ? entry.area() : meanArea(masks);
             return new Instance(entry.score(), entry.crowd(), masks, area);
-        }
-
-        static Instance of(Track track, int frames) {
-            List<Optional<Rle>> masks = new ArrayList<>(Collections.nCopies(frames, Optional.empty()));
-            track.masks().forEach(mask -> masks.set(mask.frame(), Optional.of(mask.mask())));
-            return new Instance(track.score(), /* crowd= */ false, masks, meanArea(masks));
         }
 
         private static double meanArea(List<Optional<Rle>> masks) {
@@ -94,32 +90,61 @@ record VideoMatches(double[] scores, int[] matched, int[] ignored, int truths) {
      */
     static VideoMatches match(List<Instance> truths, List<Instance> results, double[][] iou, Area range) {
         boolean[] ignore = new boolean[truths.size()];
-        int counted = 0;
         for (int g = 0; g < ignore.length; g++) {
             Instance truth = truths.get(g);
             ignore[g] = truth.crowd() || !range.contains(truth.area());
-            counted += ignore[g] ? 0 : 1;
+        }
+        boolean[] crowd = new boolean[ignore.length];
+        for (int g = 0; g < crowd.length; g++) {
+            crowd[g] = truths.get(g).crowd();
         }
         double[] scores = results.stream().mapToDouble(Instance::score).toArray();
-        int[] matched = new int[results.size()];
-        int[] ignored = new int[results.size()];
+        return match(
+                scores, iou, ignore, crowd, d -> !range.contains(results.get(d).area()));
+    }
+
+    /** Matches results to true objects of any size, of which only the crowds do not count. */
+    public static VideoMatches match(double[] scores, double[][] iou, boolean[] crowd) {
+        return match(scores, iou, crowd, crowd, _ -> false);
+    }
+
+    private static VideoMatches match(
+            double[] scores, double[][] iou, boolean[] ignore, boolean[] crowd, IntPredicate outside) {
+        int[] matched = new int[scores.length];
+        int[] ignored = new int[scores.length];
         for (int t = 0; t < IOU.length; t++) {
-            boolean[] taken = new boolean[ignore.length];
-            IntPredicate counting = g -> !ignore[g] && !taken[g];
-            IntPredicate other = g -> ignore[g] && (!taken[g] || truths.get(g).crowd());
+            int[] partners = partners(iou, IOU[t], ignore, crowd);
             for (int d = 0; d < scores.length; d++) {
-                int best = best(iou[d], IOU[t], counting);
-                best = best < 0 ? best(iou[d], IOU[t], other) : best;
-                if (best >= 0) {
-                    taken[best] = true;
-                    matched[d] |= 1 << t;
-                    ignored[d] |= ignore[best] ? 1 << t : 0;
-                } else if (!range.contains(results.get(d).area())) {
-                    ignored[d] |= 1 << t;
-                }
+                matched[d] |= partners[d] >= 0 ? 1 << t : 0;
+                ignored[d] |= (partners[d] >= 0 ? ignore[partners[d]] : outside.test(d)) ? 1 << t : 0;
             }
         }
-        return new VideoMatches(scores, matched, ignored, counted);
+        return new VideoMatches(scores, matched, ignored, ignore.length - Booleans.countTrue(ignore));
+    }
+
+    /** The true object that each result takes at one threshold, or -1. */
+    public static int[] partners(double[][] iou, double threshold, boolean[] ignore, boolean[] crowd) {
+        int[] partners = new int[iou.length];
+        boolean[] taken = new boolean[ignore.length];
+        IntPredicate counting = g -> !ignore[g] && !taken[g];
+        IntPredicate other = g -> ignore[g] && (!taken[g] || crowd[g]);
+        for (int d = 0; d < iou.length; d++) {
+            int best = best(iou[d], threshold, counting);
+            partners[d] = best < 0 ? best(iou[d], threshold, other) : best;
+            if (partners[d] >= 0) {
+                taken[partners[d]] = true;
+            }
+        }
+        return partners;
+    }
+
+    /** The matches of several images in their order, each of which has kept only the results that count. */
+    public static VideoMatches joined(List<VideoMatches> images) {
+        return new VideoMatches(
+                Doubles.concat(images.stream().map(VideoMatches::scores).toArray(double[][]::new)),
+                Ints.concat(images.stream().map(VideoMatches::matched).toArray(int[][]::new)),
+                Ints.concat(images.stream().map(VideoMatches::ignored).toArray(int[][]::new)),
+                images.stream().mapToInt(VideoMatches::truths).sum());
     }
 
     /** The last of the free objects with the highest IoU; -1 where none has the least. */

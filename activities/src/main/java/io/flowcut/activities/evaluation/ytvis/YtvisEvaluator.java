@@ -6,7 +6,6 @@ import io.flowcut.activities.evaluation.ytvis.VideoMatches.Area;
 import io.flowcut.activities.evaluation.ytvis.VideoMatches.Instance;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.formats.vis.VisFile.Entry;
-import io.flowcut.activities.objects.Track;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,22 +45,15 @@ public final class YtvisEvaluator {
 
     private record Key(int category, Area range) {}
 
-    /** Collects the matches of one video after the other. Tracks that are given in memory count as one category. */
-    public static final class Clips {
+    /** Collects the matches of one video after the other. */
+    private static final class Clips {
         private final ListMultimap<Key, VideoMatches> matches = ArrayListMultimap.create();
-
-        public void add(int frames, List<Track> truth, List<Track> found) {
-            Map<Key, VideoMatches> video = new HashMap<>();
-            Function<Track, Instance> instance = track -> Instance.of(track, frames);
-            match(video, AGNOSTIC, truth.stream().map(instance).toList(), best(found, Track::score, instance));
-            add(video);
-        }
 
         private void add(Map<Key, VideoMatches> video) {
             video.forEach(matches::put);
         }
 
-        public ApMetrics metrics() {
+        private ApMetrics metrics() {
             return metrics(List.of(AGNOSTIC));
         }
 
@@ -124,7 +116,7 @@ public final class YtvisEvaluator {
     private static <T> List<Instance> best(List<T> results, ToDoubleFunction<T> score, Function<T, Instance> reader) {
         return results.stream()
                 .sorted(Comparator.comparingDouble(score).reversed())
-                .limit(ApMetrics.MOST_RESULTS)
+                .limit(VideoMatches.MOST_RESULTS)
                 .map(reader)
                 .toList();
     }

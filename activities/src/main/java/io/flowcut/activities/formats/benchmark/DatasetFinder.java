@@ -217,6 +217,22 @@ public final class DatasetFinder {
         return clips;
     }
 
+    /** Whether a folder has the label images of several videos as DAVIS has them. Pascal VOC has files under the same name. */
+    public static boolean hasMaskFolders(Path folder) {
+        return isDavis(folder) && !subfolders(masks(folder, UNSUPERVISED)).isEmpty();
+    }
+
+    /** The folder of frames or the video file of one of the {@link #clips} of a folder, if it is stored beside them. */
+    public static Optional<Path> footage(Path root, Clip clip) {
+        Stream<Path> videos = folderIn(root, "Videos").stream()
+                .flatMap(FrameFiles::entries)
+                .filter(file -> Location.stem(Location.of(file).name()).equals(clip.name()));
+        return inDavis(root, "JPEGImages")
+                .flatMap(images -> folderIn(resolution(images), clip.name()))
+                .or(() -> folderIn(root, clip.name() + "/frames"))
+                .or(videos::findFirst);
+    }
+
     private static boolean isDavis(Path folder) {
         return folderIn(folder, SEMI_SUPERVISED, UNSUPERVISED).isPresent();
     }

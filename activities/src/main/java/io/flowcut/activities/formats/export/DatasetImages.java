@@ -276,6 +276,18 @@ public final class DatasetImages {
         return new Frames(frames::readDeferred, () -> VideoIndex.pixelAspect(info, storage.artifacts()), frames::close);
     }
 
+    /** One frame of a video; empty where the video has expired or changed. */
+    public Optional<RgbImage> image(LabelledVideo video, int frame) {
+        try (Frames frames = open(video)) {
+            return Optional.of(frames.read(frame).get());
+        } catch (FlowCutException e) {
+            if (!FramesOrGrey.isUnreadable(e)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
     /** Empty for images beside a dataset's labels. */
     Optional<Recording> recording(LabelledVideo video) {
         return source(video)

@@ -12,17 +12,18 @@ import io.flowcut.activities.output.ClassCoverage;
 import io.flowcut.activities.output.FrameSample;
 import io.flowcut.activities.output.Placement;
 import io.flowcut.activities.output.Split;
+import io.flowcut.activities.output.StoredSummary.SourceVideo;
 import io.flowcut.activities.output.Thumbnails;
 import io.flowcut.activities.output.VideoEnds;
 import io.flowcut.workflows.config.AssemblyConfig;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.video.FrameRange;
+import io.flowcut.workflows.video.Membership;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -106,23 +107,30 @@ final class ExportSplit {
         List<Split.Video> videos = new ArrayList<>();
         for (LabelledVideo video : dataset.videos()) {
             Recording recording = recordings.get(video.index());
+            Membership listed =
+                    images.source(video).map(SourceVideo::membership).orElse(Membership.DEFAULT);
             videos.add(new Split.Video(
                     recording.digest(),
                     recording.uri(),
                     video.frames(),
                     framesWithObjects.apply(video).findAny().isPresent(),
-                    Optional.empty(),
+                    Optional.of(listed.split()).filter(split -> !split.isEmpty()),
+                    listed,
                     new VideoReader(dataset, images, video, byContent.get(recording.digest()), framesWithObjects)));
         }
-        Map<String, Placement> placements =
-                new Split(VAL_SHARE, AssemblyConfig.DEFAULT.seed(), export::note, SignOfLife::give).place(videos);
-        if (placements.values().stream().allMatch(Placement.TRAINING::equals)) {
-            export.note(Split.whyNone(
-                    videos.stream().filter(Split.Video::hasObjects).count()));
+        List<Placement> placements =
+                new Split(VAL_SHARE, AssemblyConfig.DEFAULT.seed(), export::note, SignOfLife::give).placeEach(videos);
+        if (videos.stream().anyMatch(video -> video.listed().split().equals(Split.TEST))) {
+            export.note("left out: the videos that their list has put into the split test, and copies of them");
         }
-        return new ExportSplit(videos.stream()
-                .map(video -> Objects.requireNonNull(placements.get(video.content())))
-                .toList());
+        if (placements.stream()
+                .noneMatch(one -> one.range(Split.VAL, Integer.MAX_VALUE).isPresent())) {
+            export.note(Split.whyNone(videos.stream()
+                    .filter(Split.Video::hasObjects)
+                    .map(Split.Video::listed)
+                    .toList()));
+        }
+        return new ExportSplit(placements);
     }
 
     /** Segments of one video are videos of their own in a training dataset, but their frames share a folder. */

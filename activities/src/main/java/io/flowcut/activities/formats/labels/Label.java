@@ -20,6 +20,13 @@ public record Label(
         return new Label(image, null, null, Shape.of(Shape.Kind.NONE));
     }
 
+    /** Its shape in an image of a size. LabelMe and Pascal VOC may leave their own size out, and then count in those pixels. */
+    public Shape shapeAt(int width, int height) {
+        return image.width() > 0 && image.height() > 0
+                ? shape.scaled((double) width / image.width(), (double) height / image.height())
+                : shape;
+    }
+
     /** One object of two parts. */
     Label with(Label other) {
         return new Label(image, identity, category, shape.with(other.shape));

@@ -81,6 +81,11 @@ public final class Pairing {
         return partners;
     }
 
+    /** The id of the recording that a clip is named after, such as {@code cam} for {@code cam_12.5-15.5}. Any other id stays as it is. */
+    public static String recordingOf(String clip) {
+        return clip.replaceFirst("(?<=.)_\\d[\\d.]*f?-(\\d[\\d.]*f?|end)(-\\d+)?$", "");
+    }
+
     private static List<String> parts(String name) {
         return List.of(name.replaceFirst("(?i)(\\.(mp4|avi|mov|mkv|webm|m4v)|/(img1|images|frames))$", "")
                 .split("/"));

@@ -27,8 +27,9 @@ import java.util.stream.Stream;
  *
  * @param source what the user has called the model
  * @param contest with the champion of that name; empty where there is none
+ * @param ap of a first version on some validation videos; empty where it was not scored
  */
-public record ModelRegistration(String name, String source, Optional<Contest> contest) {
+public record ModelRegistration(String name, String source, Optional<Contest> contest, Optional<Double> ap) {
 
     /**
      * What the server has.
@@ -72,7 +73,7 @@ public record ModelRegistration(String name, String source, Optional<Contest> co
             outbox.append(
                     key,
                     new ModelRegistered(
-                            name, ModelRegistered.FOLDER, description, Curve.AP, Optional.empty(), "none", tags));
+                            name, ModelRegistered.FOLDER, description, Curve.AP, ap, /* judgedOn= */ key, tags));
             outbox.append(key, new RunEnded(Status.FINISHED, now));
             Optional<String> warning = outbox.send(tracking, () -> {}).warning(trouble -> "tracking: " + trouble);
             if (outbox.hasUnsent()) {

@@ -6,8 +6,10 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.evaluation.frames.Difference;
 import io.flowcut.activities.training.run.Curve;
 import io.flowcut.mlflow.ContestTags;
+import io.flowcut.mlflow.PartTags;
 import io.flowcut.mlflow.Tracking;
 import io.flowcut.mlflow.TrackingEvent.DatasetLogged;
 import io.flowcut.mlflow.TrackingEvent.MetricPoint;
@@ -318,7 +320,7 @@ record TrainingEvents(
         return new ContestTags(
                 contest.version(),
                 contest.createdMillis(),
-                contest.scores().map(scores -> new ContestTags.Scores(scores.ap(), scores.championAp())),
+                contest.scores().map(scores -> new ContestTags.Scores(scores.ap(), scores.championAp(), scores.loss())),
                 contest.obstacle());
     }
 
@@ -326,7 +328,7 @@ record TrainingEvents(
     private String validatedOn() {
         boolean ofBoxes =
                 best().model().validation().filter(Validation::ofBoxes).isPresent();
-        String all = state().first().validationDigest() + (ofBoxes ? "-boxes" : "");
+        String all = state().first().validationDigest() + (ofBoxes ? "-boxes" : "-masks");
         return best().model()
                 .validation()
                 .map(Validation::leftOut)
@@ -362,6 +364,7 @@ record TrainingEvents(
             tags.put(ModelRegistered.METRIC + "AP50", Double.toString(metrics.ap50()));
             tags.put(ModelRegistered.METRIC + "AP", Double.toString(metrics.ap()));
             metrics.score().ifPresent(score -> tags.put(ModelRegistered.METRIC + "score", Double.toString(score)));
+            tags.putAll(PartTags.of(metrics.parts(), Difference::floor));
         });
         request.training()
                 .contest()

@@ -13,6 +13,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.models.trained.TrainingVideos;
 import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
@@ -118,7 +119,7 @@ public final class AssembledDataset implements AutoCloseable {
     /** A video that is split by time counts as two. Its key {@code validation} has what differs in the second. */
     private static List<DatasetVideo> parts(String line) throws IOException {
         DatasetVideo video = Json.COMPACT.readValue(line, DatasetVideo.class);
-        if (video.range().size() < video.frames()
+        if (line.contains("\"validation\"")
                 && Json.COMPACT.readTree(line) instanceof ObjectNode keys
                 && keys.get("validation") instanceof ObjectNode end) {
             keys.put("split", "val").setAll(end);
@@ -183,9 +184,11 @@ public final class AssembledDataset implements AutoCloseable {
                 .toList();
     }
 
-    /** The digests of the videos that a model learns from. */
-    public List<String> trainingDigests() {
-        return videos(Split.TRAIN).stream().map(DatasetVideo::digest).toList();
+    /** Adds the frames that a model learns from to those that its parents have learned from. */
+    public TrainingVideos trainingVideos(TrainingVideos ofParents) {
+        TrainingVideos.Builder learned = new TrainingVideos.Builder(ofParents);
+        videos(Split.TRAIN).forEach(video -> learned.add(video.digest(), video.frames(), video.range()));
+        return learned.build();
     }
 
     /** @throws FlowCutException of type BadInput when there are no segments to train on */
@@ -237,6 +240,7 @@ public final class AssembledDataset implements AutoCloseable {
      *
      * @param uri where its frames lie now: a folder, a video file or an image, on a disk or in S3
      * @param split {@code train} or {@code val}
+     * @param group as its list has given it; may be empty
      * @param fingerprint recognises its frames in a file that was remuxed or has grown; may be empty
      * @param range the frames that are in this split; all unless the video was divided by time
      * @param ignored the pixels that were not looked at, and are no background; null where there are none
@@ -251,6 +255,7 @@ public final class AssembledDataset implements AutoCloseable {
 
             @JsonProperty(required = true) String uri,
             @JsonProperty(required = true) String split,
+            String group,
             @JsonProperty(value = "sha256", required = true) String digest,
             String fingerprint,
             @JsonProperty(value = "length", required = true) int frames,
@@ -267,6 +272,7 @@ public final class AssembledDataset implements AutoCloseable {
             // JSON has them only where there are some.
             complete = complete == null ? List.of() : complete;
             fingerprint = fingerprint == null ? "" : fingerprint;
+            group = group == null ? "" : group;
             negatives = negatives == null ? List.of() : negatives;
             range = range == null ? new FrameRange(0, Math.max(1, frames)) : range;
         }
@@ -284,6 +290,7 @@ public final class AssembledDataset implements AutoCloseable {
                     name,
                     place,
                     split,
+                    group,
                     digest,
                     fingerprint,
                     frames,

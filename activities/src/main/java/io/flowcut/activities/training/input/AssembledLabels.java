@@ -22,6 +22,7 @@ import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
+import io.flowcut.workflows.video.Membership;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -110,6 +111,12 @@ public final class AssembledLabels implements LabelledDataset {
                 ? List.of()
                 : List.of("objects that are missing from this dataset count as background; dataset assemble"
                         + " --confirm marks the doubtful ones");
+    }
+
+    /** The split and the group of a video, by its name. */
+    public Membership membership(String name) {
+        DatasetVideo video = Objects.requireNonNull(dataset.videos().get(name));
+        return new Membership(video.split(), video.group());
     }
 
     private DatasetVideo source(LabelledVideo video) {

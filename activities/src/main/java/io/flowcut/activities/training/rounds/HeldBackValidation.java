@@ -5,6 +5,11 @@ import io.flowcut.activities.assembly.VideoEvidence.Window;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.evaluation.ModelCheck;
+import io.flowcut.activities.evaluation.frames.FrameInstance;
+import io.flowcut.activities.evaluation.frames.LabelledFrame;
+import io.flowcut.activities.evaluation.frames.Scorecard;
+import io.flowcut.activities.evaluation.frames.ScoringRules;
+import io.flowcut.activities.evaluation.frames.VideoScorer;
 import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.Segment.SegmentObject;
@@ -17,7 +22,6 @@ import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.AssembledDataset.DatasetVideo;
 import io.flowcut.activities.training.input.Example;
 import io.flowcut.activities.training.input.UnreadableVideos;
-import io.flowcut.workflows.training.Validation;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import io.flowcut.workflows.video.VideoResult;
@@ -25,8 +29,6 @@ import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Labels the windows that a dataset holds back as {@code flowcut predict} would, and gives the mean of their {@link ModelCheck}s. */
@@ -36,8 +38,14 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
 
     private record Place(DatasetVideo video, int index) {}
 
-    /** Step, time and samples are left to the caller. The average precision is that against the confirmed tracks. */
-    public Validation process(List<String> classes, ValidationSamples samples, StepProgress progress) {
+    /**
+     * @param scores against the confirmed tracks
+     * @param check the mean of the windows' checks
+     */
+    public record Result(Scorecard scores, double check) {}
+
+    /** Empty where no window can be read. */
+    public Optional<Result> process(ScoringRules rules, ValidationSamples samples, StepProgress progress) {
         UnreadableVideos unreadable = new UnreadableVideos(dataset, Split.TRAIN, storage.files());
         List<Place> all = dataset.videos().values().stream()
                 .filter(video -> !unreadable.contains(video.name()))
@@ -47,7 +55,7 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
                 .toList();
         int count = Math.min(MOST_WINDOWS, all.size());
         DoubleSummaryStatistics scores = new DoubleSummaryStatistics();
-        ValidationScores clips = new ValidationScores(classes);
+        List<VideoScorer.Scored> windows = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Place place = all.get((int) ((long) i * all.size() / count));
             Window window = dataset.evidence(place.video()).heldBack().get(place.index());
@@ -73,31 +81,33 @@ public record HeldBackValidation(AssembledDataset dataset, VideoPredictor predic
                 check.add(window, predicted, result);
                 scores.accept(check.score());
                 // At a reduced frame rate, rounding may give the model a few other frames than the labels had.
-                Set<Integer> common = window.frames().stream()
+                VideoScorer scorer = new VideoScorer(rules);
+                window.frames().stream()
                         .map(VideoEvidence.Frame::frame)
                         .filter(result.info().labelled()::contains)
-                        .collect(Collectors.toSet());
-                List<Track> found = within(common, range.first(), predicted);
-                clips.add(range.size(), within(common, range.first(), window.tracks()), found);
-                samples.offer(i, count, firstFrame(place.video(), window), found);
+                        .forEach(frame -> scorer.add(
+                                new LabelledFrame(at(frame, window.tracks()), List.of(), null, /* complete= */ true),
+                                at(frame, predicted)));
+                windows.add(scorer.finish(place.video().name(), place.video().group()));
+                samples.offer(i, count, firstFrame(place.video(), window), at(range.first(), predicted));
             }
         }
-        return scores.getCount() == 0 ? clips.result(0) : clips.result(0).scored(scores.getAverage());
+        return windows.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Result(new Scorecard(rules, windows), scores.getAverage()));
     }
 
-    /** What tracks have in some frames, which are counted from the first one of their window. */
-    private static List<Track> within(Set<Integer> frames, int first, List<Track> tracks) {
-        List<Track> parts = new ArrayList<>();
-        for (Track track : tracks) {
-            List<TrackMask> masks = track.masks().stream()
-                    .filter(mask -> frames.contains(mask.frame()))
-                    .map(mask -> new TrackMask(mask.frame() - first, mask.mask(), mask.score()))
-                    .toList();
-            if (!masks.isEmpty()) {
-                parts.add(new Track(track.id(), track.score(), masks, track.named()));
-            }
-        }
-        return parts;
+    private static List<FrameInstance> at(int frame, List<Track> tracks) {
+        return tracks.stream()
+                .flatMap(track -> TrackMask.at(track.masks(), frame)
+                        .filter(mask -> mask.mask().area() > 0)
+                        .stream()
+                        .map(mask -> FrameInstance.of(
+                                track.id(),
+                                track.named() == null ? null : track.named().name(),
+                                mask.score(),
+                                mask.mask())))
+                .toList();
     }
 
     private static Example firstFrame(DatasetVideo video, Window window) {

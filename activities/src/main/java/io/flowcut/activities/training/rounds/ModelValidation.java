@@ -1,21 +1,31 @@
 package io.flowcut.activities.training.rounds;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.evaluation.frames.Difference;
+import io.flowcut.activities.evaluation.frames.Metrics;
+import io.flowcut.activities.evaluation.frames.Scorecard;
+import io.flowcut.activities.evaluation.frames.ScoringRules;
 import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.models.trained.TrainingVideos;
 import io.flowcut.activities.output.Split;
 import io.flowcut.activities.training.input.AssembledDataset;
 import io.flowcut.activities.training.input.LabelledVideos;
+import io.flowcut.activities.video.input.FolderListing;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.config.PredictionConfig;
 import io.flowcut.workflows.training.Contest;
+import io.flowcut.workflows.training.ContestScores;
 import io.flowcut.workflows.training.Validation;
+import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Scores trained models on what a dataset keeps for that: its validation videos, and its held-back windows.
@@ -30,6 +40,8 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
     /** Lowest score of an object in a validation; average precision needs unsure objects as well. */
     private static final double LOWEST_SCORE = 0.05;
 
+    private static final int NAMED_LOSSES = 3;
+
     /**
      * Step and time are left to the caller.
      *
@@ -38,32 +50,50 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
     public Validation validate(ScoredModel model, VideoPredictor predictor) {
         ValidationSamples samples = samples();
         ValidationVideos videos = new ValidationVideos(dataset, storage, parent);
-        Optional<Validation> heldBack = dataset.heldBackWindows() == 0
+        ScoringRules rules = rules(model);
+        Optional<HeldBackValidation.Result> heldBack = dataset.heldBackWindows() == 0
                 ? Optional.empty()
-                : Optional.of(new HeldBackValidation(dataset, predictor, storage)
-                        .process(model.classes(), samples, frames -> alive.run()));
-        Validation metrics =
-                heldBack.filter(any -> !dataset.hasValidationVideos()).orElseGet(() -> score(model, videos, samples));
-        if (!metrics.hasMetrics()) {
-            metrics = heldBack.orElse(metrics);
-        }
+                : new HeldBackValidation(dataset, predictor, storage).process(rules, samples, frames -> alive.run());
+        SegmentValidation.Result ofVideos = dataset.heldBackWindows() > 0 && !dataset.hasValidationVideos()
+                ? new SegmentValidation.Result(new Scorecard(rules, List.of()), 0)
+                : score(model, rules, videos, samples);
+        boolean validated = ofVideos.segments() > 0;
+        Scorecard scores = validated
+                ? ofVideos.scores()
+                : heldBack.map(HeldBackValidation.Result::scores).orElse(ofVideos.scores());
+        boolean hasMetrics = validated || heldBack.isPresent();
+        Metrics total = scores.total();
         return new Validation(
                 0,
                 0,
-                metrics.ap50(),
-                metrics.ap(),
-                metrics.segments(),
-                metrics.hasMetrics()
-                        ? Optional.of(storage.artifacts().put("image/png", samples.png()))
-                        : Optional.empty(),
-                heldBack.flatMap(Validation::score),
-                metrics.classes(),
+                total.ap50(),
+                total.ap(),
+                ofVideos.segments(),
+                hasMetrics ? Optional.of(storage.artifacts().put("image/png", samples.png())) : Optional.empty(),
+                heldBack.map(HeldBackValidation.Result::check),
+                Maps.transformValues(Maps.filterValues(scores.byClass(), one -> one.objects() > 0), Metrics::ap50),
                 videos.leftOut().isEmpty() ? "" : Sha256.of(Json.text(videos.leftOut())),
-                warnings(videos, metrics),
-                /* ofBoxes= */ !model.masks() && metrics.segments() > 0);
+                warnings(videos, hasMetrics),
+                /* ofBoxes= */ !model.masks() && validated,
+                /* parts= */ ofVideos.scores().parts());
     }
 
-    private List<String> warnings(ValidationVideos videos, Validation metrics) {
+    /** The AP of a model on the validation videos; empty where none is left. */
+    public Optional<Double> ap(ScoredModel model) {
+        return Optional.of(score(model, rules(model), new ValidationVideos(dataset, storage, parent), samples()))
+                .filter(result -> result.segments() > 0)
+                .map(result -> result.scores().total().ap());
+    }
+
+    private ScoringRules rules(ScoredModel... models) {
+        List<String> classes = (dataset.hasValidationVideos() ? dataset.val() : dataset.train()).classes();
+        return ScoringRules.of(
+                classes,
+                Stream.of(models).map(ScoredModel::classes).toList(),
+                Stream.of(models).allMatch(ScoredModel::masks));
+    }
+
+    private List<String> warnings(ValidationVideos videos, boolean hasMetrics) {
         List<String> warnings = new ArrayList<>();
         if (!videos.learned().isEmpty()) {
             warnings.add("left out of the validation, since the model of network.weights has learned from them: "
@@ -73,7 +103,7 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
             warnings.add("left out of the validation, since the videos are gone, have changed or cannot be read: "
                     + ValidationVideos.named(videos.unreadable().names()));
         }
-        if (!metrics.hasMetrics()) {
+        if (!hasMetrics) {
             warnings.add("the model is not validated, since no validation frames with objects are left");
         } else if (!parent.complete()) {
             warnings.add(
@@ -104,7 +134,7 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
         List<String> lost = new ArrayList<>(champion.classes());
         lost.removeIf(name -> name.equals(ClassNames.NONE) || model.classes().contains(name));
         if (!lost.isEmpty()) {
-            // A class-agnostic AP would not notice, but the programs that use the alias would.
+            // The validation videos may not have them, but the programs that use the alias would notice.
             return contest.preventedBy("the new model lacks classes of the champion: " + ValidationVideos.named(lost));
         }
         if (champion.masks() && !model.masks()) {
@@ -112,19 +142,28 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
             return contest.preventedBy("the champion gives masks, and the new model only boxes");
         }
         ValidationVideos videos = new ValidationVideos(dataset, storage, parent, ofChampion);
-        Set<String> leftOut;
-        Validation ofModel;
-        Validation toBeat;
+        ScoringRules rules = rules(model, champion);
+        Map<String, FrameRange> leftOut;
+        SegmentValidation.Result ofModel;
+        SegmentValidation.Result toBeat;
         // A video that turns out to be unreadable must not count for only one of the two.
         do {
             leftOut = videos.leftOut();
-            toBeat = score(champion, videos, samples());
-            ofModel = score(champion.masks() ? model : model.byBoxes(), videos, samples());
+            toBeat = score(champion, rules, videos, samples());
+            ofModel = score(model, rules, videos, samples());
         } while (!leftOut.equals(videos.leftOut()));
-        if (!ofModel.hasMetrics()) {
+        if (ofModel.segments() == 0) {
             return contest.preventedBy("no validation video is left that neither model has learned from");
         }
-        return contest.scored(ofModel, toBeat, doubts(ofChampion));
+        List<String> losses =
+                Lists.transform(Difference.losses(toBeat.scores(), ofModel.scores()), Difference.Loss::text);
+        ContestScores scores = new ContestScores(
+                ofModel.scores().total().ap(),
+                toBeat.scores().total().ap(),
+                contest.version(),
+                ofModel.segments(),
+                losses.isEmpty() ? "" : FolderListing.some(losses, NAMED_LOSSES));
+        return contest.scored(scores, doubts(ofChampion));
     }
 
     private List<String> doubts(TrainingVideos ofChampion) {
@@ -146,8 +185,10 @@ public record ModelValidation(AssembledDataset dataset, Storage storage, Trainin
         return doubts;
     }
 
-    private Validation score(ScoredModel model, ValidationVideos videos, ValidationSamples samples) {
-        return new SegmentValidation(videos, storage, MOST_SEGMENTS).process(model, LOWEST_SCORE, samples, alive);
+    private SegmentValidation.Result score(
+            ScoredModel model, ScoringRules rules, ValidationVideos videos, ValidationSamples samples) {
+        return new SegmentValidation(videos, storage, MOST_SEGMENTS)
+                .process(model, rules, LOWEST_SCORE, samples, alive);
     }
 
     private ValidationSamples samples() {

@@ -60,39 +60,18 @@ public record ScoredModel(String identity, List<String> classes, boolean masks, 
     public static ScoredModel of(TrainedModels.Resolved model) {
         InstanceModel.Summary summary = model.summary();
         return new ScoredModel(
-                summary.digest(),
-                summary.classes(),
-                /* masks= */ true,
-                storage -> {
-                    Lease<InstanceModel> lease = model.open();
-                    return new OfClips(lease.model(), lease::close, storage);
-                });
-    }
-
-    /** For a model that the caller has loaded, and closes. */
-    public static ScoredModel of(InstanceModel model) {
-        InstanceModel.Summary summary = model.summary();
-        return new ScoredModel(
-                summary.digest(),
-                summary.classes(),
-                /* masks= */ true,
-                storage -> new OfClips(model, () -> {}, storage));
-    }
-
-    /** The same model, which is to be scored by the boxes of its masks. */
-    ScoredModel byBoxes() {
-        return new ScoredModel(identity, classes, /* masks= */ false, open);
+                summary.digest(), summary.classes(), /* masks= */ true, storage -> new OfClips(model.open(), storage));
     }
 
     /** One of FlowCut's own models, which gets a whole clip at the size of its input. */
     private static final class OfClips implements Loaded {
         private final InstanceModel model;
-        private final Runnable release;
+        private final Lease<InstanceModel> lease;
         private final DatasetFrames frames;
 
-        OfClips(InstanceModel model, Runnable release, Storage storage) {
-            this.model = model;
-            this.release = release;
+        OfClips(Lease<InstanceModel> lease, Storage storage) {
+            this.lease = lease;
+            model = lease.model();
             frames = new DatasetFrames(storage, model.objectness(), model.width(), model.height(), KEPT_BYTES);
         }
 
@@ -108,7 +87,7 @@ public record ScoredModel(String identity, List<String> classes, boolean masks, 
         @Override
         public void close() {
             frames.close();
-            release.run();
+            lease.close();
         }
     }
 

@@ -1,8 +1,7 @@
 package io.flowcut.activities.training.rounds;
 
+import io.flowcut.activities.evaluation.frames.FrameInstance;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.objects.Track;
-import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.ContactSheet;
 import io.flowcut.activities.output.MaskOverlay;
 import io.flowcut.activities.training.input.Example;
@@ -11,6 +10,7 @@ import io.flowcut.activities.video.FrameSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
@@ -35,9 +35,9 @@ public final class ValidationSamples {
      * Takes a segment, or leaves it out: those that are shown are spread evenly over all.
      *
      * @param number of the segment, from 0
-     * @param predicted objects in it as tracks through its frames, from 0
+     * @param predicted the objects in its first frame
      */
-    void offer(int number, int segments, Example segment, List<Track> predicted) {
+    void offer(int number, int segments, Example segment, List<FrameInstance> predicted) {
         int most = Math.min(MOST, segments);
         if (IntStream.range(0, most).noneMatch(shown -> (long) shown * segments / most == number)) {
             return;
@@ -54,17 +54,16 @@ public final class ValidationSamples {
         }
     }
 
-    private void addPredictions(MaskOverlay overlay, List<Track> predicted) {
+    private void addPredictions(MaskOverlay overlay, List<FrameInstance> predicted) {
         // The surest last, over the others.
-        List<Track> sure = predicted.stream()
-                .filter(track -> track.score() >= minScore)
-                .sorted(Comparator.comparingDouble(Track::score))
+        List<FrameInstance> sure = predicted.stream()
+                .filter(object -> object.score() >= minScore)
+                .sorted(Comparator.comparingDouble(FrameInstance::score))
                 .toList();
         for (int i = 0; i < sure.size(); i++) {
-            int colour = sure.size() - i;
-            TrackMask.at(sure.get(i).masks(), 0).ifPresent(mask -> overlay.add(colour, mask.mask()));
+            overlay.add(sure.size() - i, Objects.requireNonNull(sure.get(i).mask()));
         }
-        double best = predicted.stream().mapToDouble(Track::score).max().orElse(0);
+        double best = predicted.stream().mapToDouble(FrameInstance::score).max().orElse(0);
         String score = String.format(Locale.ROOT, "%.2f", best);
         String caption = sure.isEmpty()
                 ? "nothing (best score " + score + ")"

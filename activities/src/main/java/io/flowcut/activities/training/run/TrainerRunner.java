@@ -303,7 +303,7 @@ public record TrainerRunner(Storage storage, PythonModels models, Duration lastS
             try (AssembledDataset dataset = AssembledDataset.open(request.data().uri(), storage)) {
                 model = new TrainerModel(models.python(), request.config().trainer(), code, data)
                         .write(work.resolve("model"), packages, dataset.terms());
-                TrainingVideos.NONE.plus(dataset.trainingDigests()).write(model);
+                dataset.trainingVideos(TrainingVideos.NONE).write(model);
             }
             // A trainer that logs nothing has still taken a step, which its validation belongs to.
             RoundState last = state.advanced(Math.max(1, state.step()), Optional.empty(), state.report());

@@ -75,6 +75,7 @@ public record CollectionSample(List<Part> parts, List<Nearest> videos) {
                             ? video
                             : new VideoSource(
                                             part.id(), video.uri(), video.frameList(), video.choice(), video.prompts())
+                                    .with(video.membership())
                                     .with(video.settings()
                                             .between(
                                                     part.frames().first(),

@@ -75,7 +75,8 @@ public final class ArenaRegions {
         FootageConfig settings = Settings.with(choice.settings(), Map.of("region", String.join(";", shapes)));
         VideoSource.Choice drawn =
                 new VideoSource.Choice(settings, masks, choice.stack(), choice.earlier(), choice.fault());
-        return new VideoSource(video.videoId(), video.uri(), video.frameList(), Optional.of(drawn), video.prompts());
+        return new VideoSource(video.videoId(), video.uri(), video.frameList(), Optional.of(drawn), video.prompts())
+                .with(video.membership());
     }
 
     /** The video is read only if some arena depends on its content. */

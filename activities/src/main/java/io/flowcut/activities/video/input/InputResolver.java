@@ -53,6 +53,7 @@ public final class InputResolver {
 
     private UnusedInputs unused = UnusedInputs.NONE;
     private boolean photographs;
+    private boolean singleImages;
 
     /** @param footage what is labelled of each video, unless its line in a manifest says otherwise */
     public InputResolver(Storage storage, FootageConfig footage) {
@@ -68,6 +69,12 @@ public final class InputResolver {
     /** Has it take single images, and those of a folder of {@link Photographs}, each as a video of one frame. */
     public InputResolver takingPhotographs(boolean taken) {
         photographs = taken;
+        return takingSingleImages(taken);
+    }
+
+    /** Lets an image that is named by itself be a video of one frame, while folders stay videos. */
+    public InputResolver takingSingleImages(boolean taken) {
+        singleImages |= taken;
         return this;
     }
 
@@ -108,11 +115,12 @@ public final class InputResolver {
 
             video.prompts().ifPresent(path -> prompts.put(id, path));
             VideoSource source = new VideoSource(
-                    id,
-                    video.uri(),
-                    video.frameList(),
-                    video.choice().or(() -> usual),
-                    Optional.ofNullable(keptPrompts.get(id)));
+                            id,
+                            video.uri(),
+                            video.frameList(),
+                            video.choice().or(() -> usual),
+                            Optional.ofNullable(keptPrompts.get(id)))
+                    .with(video.membership());
             known.put(source);
             videos.add(asItsKind(source));
         }
@@ -149,20 +157,21 @@ public final class InputResolver {
                             /* chosen= */ true,
                             row.frameList(),
                             row.choice(),
-                            Optional.empty()));
+                            Optional.empty(),
+                            video.membership()));
                 }
             }
         }
         return all;
     }
 
-    /** A list may name an image too, which only a trained model can label. */
+    /** A list may name an image too, which only a model can label. */
     private VideoSource asItsKind(VideoSource source) {
         Location place = Location.of(source.uri());
         if (Tiff.isNamedLikeOne(source.uri())) {
-            return photographs && Photographs.isImage(storage.files(), place) ? source : source.asStack();
+            return singleImages && Photographs.isImage(storage.files(), place) ? source : source.asStack();
         }
-        return !photographs && Photographs.isImage(storage.files(), place)
+        return !singleImages && Photographs.isImage(storage.files(), place)
                 ? VideoSource.faulty(
                         source.videoId(),
                         source.uri(),
@@ -244,7 +253,7 @@ public final class InputResolver {
                     throw e;
                 }
                 unusable.put(e, place);
-                if (photographs && Photographs.isImage(storage.files(), place)) {
+                if (singleImages && Photographs.isImage(storage.files(), place)) {
                     images.put(e, place);
                 }
             }
@@ -282,7 +291,14 @@ public final class InputResolver {
         account.add(Location.of(video.uri()), Reason.otherSeries, series.others());
         Optional<ArtifactRef> frames = Optional.of(StoredJson.write(storage.artifacts(), series.frames()));
         return new Candidate(
-                video.name(), video.uri(), video.depth(), video.chosen(), frames, video.choice(), video.prompts());
+                video.name(),
+                video.uri(),
+                video.depth(),
+                video.chosen(),
+                frames,
+                video.choice(),
+                video.prompts(),
+                video.membership());
     }
 
     /** A folder that the output has as a video stays one, since its corrections belong to that. */

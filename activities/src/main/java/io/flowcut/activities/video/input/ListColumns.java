@@ -8,6 +8,7 @@ import io.flowcut.activities.base.storage.TextFile;
 import io.flowcut.activities.image.Tiff;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Membership;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -80,7 +81,7 @@ final class ListColumns {
                 && paths.haveClasses(sample.stream()
                         .flatMap(row -> video(row).flatMap(row::text).stream())
                         .toList());
-        for (String heading : List.of("channel", "slice", "region")) {
+        for (String heading : List.of("channel", "slice", "region", ListRow.SPLIT)) {
             List<ListRow> filled = sample.stream()
                     .filter(row -> row.value(heading).isPresent())
                     .toList();
@@ -125,7 +126,7 @@ final class ListColumns {
     /** Whether a column says how the video of its row is labelled. */
     static boolean describesVideo(String heading) {
         return isSetting(heading)
-                || List.of(ListRow.ID, ListRow.PROMPTS, ListRow.FOOTAGE, ListRow.FRAMES)
+                || List.of(ListRow.ID, ListRow.PROMPTS, ListRow.FOOTAGE, ListRow.FRAMES, ListRow.SPLIT, ListRow.GROUP)
                         .contains(heading);
     }
 
@@ -271,9 +272,28 @@ final class ListColumns {
         return new UnreadTimes.Cells(new ListRow(row.where(), words, Map.of()), path, List.copyOf(words.keySet()));
     }
 
-    /** Other programs' tables have the channels of a recorder's cameras, or the regions of the world. */
+    /**
+     * The split and the group that a row gives to its video.
+     *
+     * @throws FlowCutException of type BadInput for an unknown split, whose video must not be trained on by mistake
+     */
+    Membership membership(ListRow row) {
+        Optional<String> cell = row.single(ListRow.SPLIT)
+                .filter(any -> !foreign.contains(ListRow.SPLIT) || mayBeSetting(ListRow.SPLIT, row));
+        String split = cell.map(name -> SplitNames.of(name)
+                        .orElseThrow(() -> FlowCutException.badInput(
+                                row.where(), "the split " + ListPaths.quoted(name) + " is not train, val or test")))
+                .orElse("");
+        return new Membership(
+                split, FlowCutException.oneLine(row.single(ListRow.GROUP).orElse("")));
+    }
+
+    /** Other programs' tables have the channels of a recorder's cameras, the regions of the world, or the numbers of folds. */
     private boolean mayBeSetting(String heading, ListRow row) {
         String cell = row.text(heading).orElse("");
+        if (heading.equals(ListRow.SPLIT)) {
+            return SplitNames.of(cell).isPresent();
+        }
         String video = video(row).flatMap(row::text).orElse("");
         return heading.equals("region")
                 ? !cell.matches("\\p{L}[-\\p{L}\\d _]*")

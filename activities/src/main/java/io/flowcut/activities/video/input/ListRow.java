@@ -30,6 +30,8 @@ record ListRow(String where, Map<String, JsonNode> cells, Map<String, String> sp
     static final String PROMPTS = "prompts";
     static final String FOOTAGE = "footage";
     static final String FRAMES = "frames";
+    static final String SPLIT = "split";
+    static final String GROUP = "group";
 
     static ListRow ofPath(String where, String path) {
         return new ListRow(where, Map.of(URI, TextNode.valueOf(path)), Map.of());

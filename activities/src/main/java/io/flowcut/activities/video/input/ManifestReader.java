@@ -237,7 +237,8 @@ final class ManifestReader {
                 // Other programs put the number of frames under this heading.
                 row.json(ListRow.FRAMES).filter(JsonNode::isArray).map(names -> frames(where, names, place)),
                 choice(row, footage),
-                row.single(ListRow.PROMPTS).map(labels -> paths.uri(where, labels)));
+                row.single(ListRow.PROMPTS).map(labels -> paths.uri(where, labels)),
+                chosen.membership(row));
     }
 
     private Optional<VideoSource.Choice> choice(ListRow row, ObjectNode footage) {

@@ -5,6 +5,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Sha256;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.FootageConfig;
+import io.flowcut.workflows.video.Membership;
 import io.flowcut.workflows.video.VideoSource;
 import java.text.Normalizer;
 import java.util.ArrayList;
@@ -50,9 +51,10 @@ public final class VideoIds {
             boolean chosen,
             Optional<ArtifactRef> frameList,
             Optional<VideoSource.Choice> choice,
-            Optional<String> prompts) {
+            Optional<String> prompts,
+            Membership membership) {
         Candidate withId(String id) {
-            return new Candidate(id, uri, depth, /* chosen= */ true, frameList, choice, prompts);
+            return new Candidate(id, uri, depth, /* chosen= */ true, frameList, choice, prompts, membership);
         }
 
         /** @param input the folder that it was found in or below, or the video itself */
@@ -69,7 +71,8 @@ public final class VideoIds {
                     /* chosen= */ false,
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    Membership.DEFAULT);
         }
     }
 

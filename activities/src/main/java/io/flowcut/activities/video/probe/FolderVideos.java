@@ -108,7 +108,8 @@ final class FolderVideos {
         List<String> series = ImageSeries.main(images);
         if (series.size() < images.size() && gives(() -> FolderLayout.Frames.of(entries(series)), source, digest)) {
             Optional<ArtifactRef> list = Optional.of(StoredJson.write(storage.artifacts(), series));
-            return new VideoSource(source.videoId(), source.uri(), list, source.choice(), source.prompts());
+            return new VideoSource(source.videoId(), source.uri(), list, source.choice(), source.prompts())
+                    .with(source.membership());
         }
         FolderLayout layout = layout();
         for (int channel = 1; channel <= layout.channels(); channel++) {

@@ -2,11 +2,13 @@ package io.flowcut.activities.training.rounds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Storage;
+import io.flowcut.activities.evaluation.frames.ScoringRules;
 import io.flowcut.activities.formats.export.YouTubeVisWriter;
 import io.flowcut.activities.models.mask2former.ColourModel;
 import io.flowcut.activities.models.mask2former.Mask2Former;
@@ -53,6 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RoundsTest {
+    private static final ScoringRules ONE_CLASS = new ScoringRules(List.of(), true);
     private static final int FRAMES = 6;
     private static final double LEAST = 0.05;
 
@@ -177,20 +180,41 @@ class RoundsTest {
             SegmentValidation validation = new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4);
             int[] alive = new int[1];
             ValidationSamples samples = samples();
-            Validation figures = validation.process(ScoredModel.of(open()), LEAST, samples, () -> alive[0]++);
-            assertThat(figures.segments()).isEqualTo(4);
-            assertThat(figures.ap50()).isEqualTo(1);
-            assertThat(figures.ap()).isBetween(0.5, 1.0);
+            SegmentValidation.Result result = validation.process(scored(), ONE_CLASS, LEAST, samples, () -> alive[0]++);
+            assertThat(result.segments()).isEqualTo(4);
+            assertThat(result.scores().total().ap50()).isCloseTo(1, within(1e-9));
+            assertThat(result.scores().total().ap()).isBetween(0.5, 1.0);
             assertThat(alive[0]).isEqualTo(4);
             assertThat(validation
-                            .process(ScoredModel.of(open()), 0.99, samples(), () -> {})
+                            .process(scored(), ONE_CLASS, 0.99, samples(), () -> {})
+                            .scores()
+                            .total()
                             .ap50())
                     .isZero();
         }
     }
 
     private static TrainingVideos learnedFrom(AssembledDataset dataset, String video) {
-        return TrainingVideos.NONE.plus(List.of(dataset.videos().get(video).digest()));
+        return learnedFrom(dataset, video, FRAMES);
+    }
+
+    private static TrainingVideos learnedFrom(AssembledDataset dataset, String video, int firstFrames) {
+        return new TrainingVideos.Builder(TrainingVideos.NONE)
+                .add(dataset.videos().get(video).digest(), FRAMES, new FrameRange(0, firstFrames))
+                .build();
+    }
+
+    private ScoredModel scored() {
+        return ScoredModel.of(new TrainedModels(runtime, architectures, Runtimes.OBJECTNESS, storage.files())
+                .find(folder.resolve("model").toString()));
+    }
+
+    @Test
+    void ofARecordingThatWasSplitByTimeOnlyTheLearnedFramesAreLeftOut() throws IOException {
+        AssembledDataset dataset = withTwoValidationVideos();
+
+        assertThat(validate(dataset, learnedFrom(dataset, "video1", 2)).segments())
+                .isEqualTo(2 * (FRAMES - 1) - 2);
     }
 
     /** The dataset with its first video for training, and two for validation. */
@@ -204,7 +228,7 @@ class RoundsTest {
     private Validation validate(AssembledDataset dataset, TrainingVideos parent) {
         return new ModelValidation(dataset, storage, parent, () -> {})
                 .validate(
-                        ScoredModel.of(open()),
+                        scored(),
                         Predictors.of(
                                 runtime,
                                 architectures,
@@ -237,8 +261,9 @@ class RoundsTest {
         ModelCache cache = new ModelCache(Path.of("none"));
         Path child = Files.createDirectories(folder.resolve("child"));
         Files.writeString(child.resolve("model.json"), "{}");
-        TrainingVideos.of(folder.resolve("model").toString(), cache, storage.files())
-                .plus(List.of("a"))
+        new TrainingVideos.Builder(TrainingVideos.of(folder.resolve("model").toString(), cache, storage.files()))
+                .add("a", 1, new FrameRange(0, 1))
+                .build()
                 .write(child);
 
         TrainingVideos read = TrainingVideos.of(child.toString(), cache, storage.files());
@@ -285,14 +310,14 @@ class RoundsTest {
         try (AssembledDataset dataset = AssembledDataset.open(boxes.uri(), storage)) {
             ValidationSamples samples = samples();
             new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4)
-                    .process(ScoredModel.of(open()), LEAST, samples, () -> {});
+                    .process(scored(), ONE_CLASS, LEAST, samples, () -> {});
             Files.write(folder.resolve("samples.png"), samples.png());
             BufferedImage sheet = ImageIO.read(new ByteArrayInputStream(samples.png()));
             assertThat(sheet.getWidth()).isEqualTo(4 * 328 + 8);
             assertThat(sheet.getHeight()).isEqualTo(2 * 210 + 8);
             ValidationSamples unsure = new ValidationSamples(new LabelledVideos(storage), 1.01);
             new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4)
-                    .process(ScoredModel.of(open()), LEAST, unsure, () -> {});
+                    .process(scored(), ONE_CLASS, LEAST, unsure, () -> {});
             BufferedImage bare = ImageIO.read(new ByteArrayInputStream(unsure.png()));
             // The model finds what is labelled, and so as much is coloured on both sides, but for the borders.
             long labelled = coloured(sheet, 8, bare);
@@ -404,7 +429,7 @@ class RoundsTest {
                 RedBoxes.local(folder.resolve("single"), storage, FRAMES, 2).write(1);
         try (AssembledDataset dataset = AssembledDataset.open(single.uri(), storage)) {
             SegmentValidation validation = new SegmentValidation(new ValidationVideos(dataset, storage), storage, 4);
-            assertThatThrownBy(() -> validation.process(ScoredModel.of(open()), LEAST, samples(), () -> {}))
+            assertThatThrownBy(() -> validation.process(scored(), ONE_CLASS, LEAST, samples(), () -> {}))
                     .isInstanceOf(FlowCutException.class)
                     .hasMessageContaining("no video is kept for validation");
         }

@@ -9,6 +9,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageListener;
+import io.flowcut.activities.evaluation.frames.ScoringRules;
 import io.flowcut.activities.label.VideoPredictor;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.runtime.ModelRuntime;
@@ -134,9 +135,16 @@ class SoloTrainingTest {
                         .allMatch(mask -> mask.mask().iou(Rle.encode(boxes.box(box, mask.frame()))) > 0.8);
             }
             assertThat(new SegmentValidation(new ValidationVideos(dataset, storage), storage, 3)
-                            .process(ScoredModel.of(model), 0.05, new ValidationSamples(videos, 0.3), () -> {})
+                            .process(
+                                    ScoredModel.of(predictor.config(), predictor.networks()),
+                                    new ScoringRules(model.summary().classes(), true),
+                                    0.05,
+                                    new ValidationSamples(videos, 0.3),
+                                    () -> {})
+                            .scores()
+                            .total()
                             .ap50())
-                    .isEqualTo(1);
+                    .isGreaterThan(0.999);
 
             String next = folder.resolve("next").toUri().toString();
             LabelSelector selector = new LabelSelector(predictor, storage, RoundsConfig.DEFAULT);

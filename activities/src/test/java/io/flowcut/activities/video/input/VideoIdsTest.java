@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.video.input.VideoIds.Candidate;
+import io.flowcut.workflows.video.Membership;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,8 +100,15 @@ class VideoIdsTest {
     @Test
     void anIdThatTheUserChoseWinsAndAVideoNamedTwiceHasTwo() {
         List<Candidate> videos = new ArrayList<>(found("/v", "a.mp4", "b.mp4", "b.mp4"));
-        videos.add(
-                new Candidate("a", "file:///other.mp4", 1, true, Optional.empty(), Optional.empty(), Optional.empty()));
+        videos.add(new Candidate(
+                "a",
+                "file:///other.mp4",
+                1,
+                true,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Membership.DEFAULT));
         assertThat(new VideoIds(videos, new KnownVideos()).assign()).containsExactly("v_a", "b", "b-2", "a");
     }
 

@@ -22,7 +22,8 @@ public record SelectionJob(SelectRequest asked) implements Job<SelectResult> {
 
     @Override
     public Submission<SelectResult> submission(JobSession session) {
-        OpenedSelection opened = new SelectionOpener(request(session, asked.inputs()), session.preparation()).open();
+        OpenedSelection opened = new SelectionOpener(request(session, asked.inputs()), session.preparation())
+                .open(session.config().pipeline());
         int videos = opened.choice().orElseThrow().inputs();
         WorkflowOptions shown = Submission.shown(
                 WorkflowIds.selection(opened),
@@ -38,7 +39,7 @@ public record SelectionJob(SelectRequest asked) implements Job<SelectResult> {
     private SelectRequest request(JobSession session, List<String> inputs) {
         Map<String, Object> settings =
                 Places.forAllWorkers(ConfigLoader.asRequest(session.config().pipeline()), session.config());
-        settings.keySet().removeIf(key -> !key.startsWith("footage."));
+        settings.keySet().removeIf(key -> !key.matches("(footage|prediction|detector)[.].*"));
         return new SelectRequest(
                 inputs,
                 session.output().uri(),

@@ -13,10 +13,15 @@ import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.error.FlowCutException;
+import io.flowcut.workflows.video.Membership;
 import io.flowcut.workflows.video.VideoResult;
 import io.flowcut.workflows.video.VideoSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -96,8 +101,21 @@ final class AppendTarget {
                 .orElse(config);
     }
 
-    /** The inputs that the collection does not have already. */
+    /** The inputs that the collection does not have already, or has in another split or group. An input without these keeps the ones that it had. */
     List<VideoSource> lacking(List<VideoSource> inputs, PipelineConfig config) {
-        return identities.lacking(inputs, config);
+        Map<String, Membership> recorded = new HashMap<>();
+        published
+                .findSummary()
+                .ifPresent(run -> run.videos().forEach(video -> recorded.put(video.videoId(), video.membership())));
+        Set<VideoSource> lacking = new HashSet<>(identities.lacking(inputs, config));
+        List<VideoSource> wanted = new ArrayList<>();
+        for (VideoSource input : inputs) {
+            Membership earlier = recorded.getOrDefault(input.videoId(), Membership.DEFAULT);
+            Membership now = input.membership().or(earlier);
+            if (lacking.contains(input) || !now.equals(earlier)) {
+                wanted.add(input.with(now));
+            }
+        }
+        return wanted;
     }
 }

@@ -168,7 +168,9 @@ public record Preparation(
         InputResolver resolver = new InputResolver(storage, config.footage())
                 .takingPhotographs(config.prediction().named()
                         || PackagedModel.at(config.detector().model(), storage.files())
-                                .isPresent());
+                                .isPresent())
+                .takingSingleImages(
+                        config.detector().named() && !config.detector().withMotion());
 
         ArenaRegions regions = new ArenaRegions(storage, config.footage());
         boolean continues = config.dataset().append() || !known.ids().isEmpty();

@@ -129,8 +129,9 @@ public record LabellingOpener(LabelRequest asked, String staging, Preparation pr
     public OpenedLabels openAgain(DatasetRequest first, PipelineConfig pipeline) {
         List<VideoSource> videos = videosOf(first);
         if (!pipeline.prompts().learn()) {
-            videos.replaceAll(video ->
-                    new VideoSource(video.videoId(), video.uri(), video.frameList(), video.choice(), Optional.empty()));
+            videos.replaceAll(video -> new VideoSource(
+                            video.videoId(), video.uri(), video.frameList(), video.choice(), Optional.empty())
+                    .with(video.membership()));
         }
         return openFound(
                 videos,

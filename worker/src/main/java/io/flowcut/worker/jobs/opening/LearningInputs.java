@@ -156,7 +156,8 @@ final class LearningInputs {
             VideoSource before = video.source();
             if (!present.contains(before.uri())) {
                 String id = freeId(before.videoId(), video.digest(), taken);
-                all.add(new VideoSource(id, before.uri(), before.frameList(), before.choice(), before.prompts()));
+                all.add(new VideoSource(id, before.uri(), before.frameList(), before.choice(), before.prompts())
+                        .with(before.membership()));
             }
         }
         return all.stream()
