@@ -165,7 +165,7 @@ class WholeExperimentTest {
                 "/api/2.0/mlflow/experiments/create", "{\"name\":\"google\",\"artifact_location\":\"gs://bucket/x\"}");
         String data = AssembledFolder.write(folder.resolve("data")).toString();
         String[] train = {
-            "train", "--data", data, "--out", path("trained"), "--register=remedy", "--set=training.steps=5"
+            "train", "--data", data, "--out", path("trained"), "--register=remedy", "--set=training.steps=40"
         };
         Run trained = succeed(train);
         assertThat(trained.err().lines().findFirst().orElseThrow())
