@@ -23,7 +23,7 @@ public record TrackedComparison(ComparisonSummary summary, Location folder, long
         implements FinishedRun {
     @Override
     public String name() {
-        return "compare " + String.join(", ", Lists.transform(summary.models(), ComparisonSummary.Model::name));
+        return String.join(", ", Lists.transform(summary.models(), ComparisonSummary.Model::name));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.flowcut.activities.formats.benchmark.DatasetFinder;
 import io.flowcut.activities.formats.benchmark.MaskFolder;
 import io.flowcut.activities.formats.labels.Label;
 import io.flowcut.activities.formats.labels.LabelFile;
+import io.flowcut.activities.formats.labels.LabelFormat;
 import io.flowcut.activities.formats.labels.LabelSet;
 import io.flowcut.activities.formats.labels.LabelSpill;
 import io.flowcut.activities.formats.labels.ReadOptions;
@@ -27,6 +28,7 @@ import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Membership;
 import java.awt.geom.Rectangle2D;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -56,6 +58,11 @@ public final class AnnotatedTruth {
         }
         ReadOptions options = ReadOptions.parse("assembly.format", format, List.of(), "--set assembly.format=");
         return LabelSet.with(storage, place, options, _ -> false, StepProgress.UNSHOWN, set -> {
+            // A list of classes beside folders of masks makes them look like another dataset.
+            if (set.format() == LabelFormat.PNG
+                    && place.path().filter(Files::isDirectory).isPresent()) {
+                return ofLabelImages(place.path().orElseThrow());
+            }
             if (!AnnotatedImages.FORMATS.contains(set.format()) || set.folder().isZipped()) {
                 throw FlowCutException.badInput(
                         place,
