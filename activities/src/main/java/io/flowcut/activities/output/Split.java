@@ -381,21 +381,22 @@ public final class Split {
         Set<String> cameras = new HashSet<>();
         Multiset<String> recordingsOf = HashMultiset.create();
         groups.forEach(group -> recordingsOf.addAll(group.cameras()));
+        // Where cameras are still to come, they make up the number.
+        boolean enoughCameras = recordingsOf.entrySet().stream()
+                        .filter(camera -> camera.getCount() > 1)
+                        .count()
+                >= least;
         List<Group> kept = new ArrayList<>();
         for (Group group : groups) {
             boolean newCamera = 2 * kept.size() + 2 <= groups.size()
                     && group.cameras().stream()
                             .anyMatch(camera -> !cameras.contains(camera) && recordingsOf.count(camera) > 1);
-            // Where cameras are still to come, they make up the number.
             boolean tooFew = kept.size() < least
                     && (kept.isEmpty()
                             || empty.stream()
                                     .noneMatch(gone -> gone.position() < group.position()
                                             && gone.videos().getFirst().frames() > 1))
-                    && (recordingsOf.entrySet().stream()
-                                    .filter(camera -> camera.getCount() > 1)
-                                    .count()
-                            < least);
+                    && !enoughCameras;
             Multiset<String> own = count(group.videos(), classes);
             boolean spare = own.elementSet().stream().allMatch(name -> inTraining.count(name) > own.count(name));
             if (spare && kept.size() < most && (tooFew || newCamera || isBelowShare(group))) {

@@ -10,7 +10,6 @@ import io.flowcut.workflows.ArtifactRef;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A scanned video whose samples a model looks at. The store keeps the signs of its errors for each part, under the keys of the scan and the model. */
@@ -26,11 +25,7 @@ public record InspectedVideo(ScannedVideo video, Model model) {
 
     /** The numbers of the parts that the store lacks, ascending. */
     public int[] missing() {
-        List<String> keys = keys();
-        Map<String, ArtifactRef> found = store().findAll(keys);
-        return IntStream.range(0, keys.size())
-                .filter(part -> !found.containsKey(keys.get(part)))
-                .toArray();
+        return video.missing(keys());
     }
 
     /** Runs the model in a part, unless the store has its results. */

@@ -113,7 +113,11 @@ public final class ScannedVideo {
 
     /** The numbers of the parts that the store lacks, ascending. */
     public int[] missing() {
-        List<String> keys = keys();
+        return missing(keys());
+    }
+
+    /** @param keys those of some result in each part */
+    int[] missing(List<String> keys) {
         Map<String, ArtifactRef> found = store.findAll(keys);
         return IntStream.range(0, keys.size())
                 .filter(part -> !found.containsKey(keys.get(part)))

@@ -38,8 +38,4 @@ public record FrameErrors(
                     });
         }
     }
-
-    public int count() {
-        return missed.size() + invented.size() + confused.size();
-    }
 }

@@ -90,13 +90,11 @@ public record VideoMatches(double[] scores, int[] matched, int[] ignored, int tr
      */
     static VideoMatches match(List<Instance> truths, List<Instance> results, double[][] iou, Area range) {
         boolean[] ignore = new boolean[truths.size()];
+        boolean[] crowd = new boolean[truths.size()];
         for (int g = 0; g < ignore.length; g++) {
             Instance truth = truths.get(g);
             ignore[g] = truth.crowd() || !range.contains(truth.area());
-        }
-        boolean[] crowd = new boolean[ignore.length];
-        for (int g = 0; g < crowd.length; g++) {
-            crowd[g] = truths.get(g).crowd();
+            crowd[g] = truth.crowd();
         }
         double[] scores = results.stream().mapToDouble(Instance::score).toArray();
         return match(
