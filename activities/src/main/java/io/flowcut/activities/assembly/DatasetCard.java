@@ -123,7 +123,7 @@ record DatasetCard(
                 .append(
                         train.background + val.background == 0
                                 ? ""
-                                : row("background images among them", train.background, val.background))
+                                : row("background only, among them", train.background, val.background))
                 .append(row("frames", train.frames, val.frames))
                 .append(row("objects", train.objects, val.objects))
                 .append(row("segments", train.segments, val.segments))

@@ -47,7 +47,7 @@ final class DatasetVideos {
      * @param ignored the pixels that were not looked at; null where there are none
      * @param split the one that an annotated dataset has it in, {@code train}, {@code val} or {@code test}; null where it says none
      * @param evidence where its {@link VideoEvidence} begins, counted like the offset; null where its labels were not sorted
-     * @param background true for an image without objects, and else null
+     * @param background true for an image or a video without objects, and else null
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record IndexedVideo(
@@ -108,6 +108,10 @@ final class DatasetVideos {
 
         boolean isWhole() {
             return range.size() == video().frames();
+        }
+
+        boolean hasObjects() {
+            return sources.stream().anyMatch(source -> source.video().background() == null);
         }
 
         /** The first group that any of its sources has; empty if none has one. */
@@ -183,7 +187,7 @@ final class DatasetVideos {
                 }
                 FrameRange range = ranges.apply(own.getFirst()).orElseThrow();
                 Supplier<IntStream> frames = () -> own.stream()
-                        .flatMapToInt(source -> readers.apply(source).framesWithObjects())
+                        .flatMapToInt(source -> readers.apply(source).framesInUse())
                         .filter(frame -> range.first() <= frame && frame < range.end());
                 if (range.size() == video.frames() || frames.get().findAny().isPresent()) {
                     // The clips that a list has put into another split must not count as part of this one.

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 record SegmentSelector(ArtifactStore store, LabelFiles files) {
 
     /** To be raised when the selection changes for the same segments. */
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
 
     /**
      * A segment that passed the filters.

@@ -2,7 +2,7 @@ package io.flowcut.activities.assembly;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.flowcut.activities.assembly.DatasetVideos.IndexedVideo;
+import io.flowcut.activities.assembly.DatasetVideos.DatasetVideo;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
 import io.flowcut.workflows.assembly.AssemblyResult.Split;
@@ -30,7 +30,7 @@ final class SplitStatistics {
     private double scoreSum;
     int videos;
 
-    /** Those of the videos that are images without objects. */
+    /** The videos and images without objects. */
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
     int background;
 
@@ -60,12 +60,12 @@ final class SplitStatistics {
     }
 
     /** @param taken of its segments in the dataset */
-    void add(IndexedVideo video, FrameCounts taken) {
+    void add(DatasetVideo video, FrameCounts taken) {
         frames += taken.frames();
         objects += taken.objects();
         videos++;
-        background += video.background() == null ? 0 : 1;
-        int length = Bisection.count(LENGTHS.length, i -> video.frames() > LENGTHS[i]);
+        background += video.hasObjects() ? 0 : 1;
+        int length = Bisection.count(LENGTHS.length, i -> video.video().frames() > LENGTHS[i]);
         framesOfVideos.merge(length < LENGTHS.length ? "to " + LENGTHS[length] : "more", 1L, Long::sum);
     }
 

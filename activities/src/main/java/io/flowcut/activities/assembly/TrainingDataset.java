@@ -110,8 +110,8 @@ record TrainingDataset(Storage storage) {
                 .map(DatasetVideo::name)
                 .toList();
         warnings.addAll(expired.warnings(expiredNames));
-        if (videos.isEmpty()) {
-            String cause = all.isEmpty() && dropped.equals(Dropped.NONE)
+        if (videos.stream().noneMatch(DatasetVideo::hasObjects)) {
+            String cause = all.stream().noneMatch(DatasetVideo::hasObjects) && dropped.equals(Dropped.NONE)
                     ? "the labels have no segment with an object, so there is nothing to learn from"
                     : "no segment passed the filters; left out: "
                             + dropped.objects().text();
@@ -129,8 +129,8 @@ record TrainingDataset(Storage storage) {
                 && !request.config().confirm()
                 && request.config().valShare() > 0) {
             List<IndexedVideo> withObjects = videos.stream()
+                    .filter(DatasetVideo::hasObjects)
                     .map(DatasetVideo::video)
-                    .filter(video -> video.background() == null)
                     .toList();
             warnings.add(Split.whyNone(Lists.transform(withObjects, IndexedVideo::membership)));
         } else if (train.videos.stream()
@@ -238,7 +238,7 @@ record TrainingDataset(Storage storage) {
                         statistics.add(labels);
                         writer.segment(known.width(), known.height(), segment.files(), video.name(), labels.frames());
                     }));
-                    statistics.add(known, taken);
+                    statistics.add(video, taken);
                     progress.finished(++passed);
                 }
                 long[] number = new long[1];

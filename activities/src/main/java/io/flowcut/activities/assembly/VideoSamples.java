@@ -77,7 +77,13 @@ final class VideoSamples {
             @Override
             public IntStream framesWithObjects() {
                 progress.finished(0);
-                return segments.frames(source);
+                return segments.frames(source, segment -> !segment.objects().isEmpty());
+            }
+
+            @Override
+            public IntStream framesInUse() {
+                progress.finished(0);
+                return segments.frames(source, segment -> true);
             }
 
             @Override

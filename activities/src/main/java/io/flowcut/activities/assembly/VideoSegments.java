@@ -80,10 +80,14 @@ record VideoSegments(Path folder, AssemblyConfig config) {
         return duplicates.plus(new Dropped(0, 0, 0, 0, 0, 0, offered.segments() - taken.segments(), 0, objects));
     }
 
-    /** The frames that the segments of a source have, ascending. */
-    IntStream frames(Source source) {
+    /** The frames that some segments of a source have, ascending. */
+    IntStream frames(Source source, Predicate<Segment> wanted) {
         BitSet frames = new BitSet();
-        scan(source, segment -> segment.frames().forEach(frames::set));
+        scan(source, segment -> {
+            if (wanted.test(segment)) {
+                segment.frames().forEach(frames::set);
+            }
+        });
         return frames.stream();
     }
 

@@ -4,6 +4,7 @@ import io.flowcut.activities.assembly.SegmentFilter.Verdict;
 import io.flowcut.activities.assembly.SegmentSelector.SelectedSegment;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.base.storage.Sha256;
+import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.MasksByFrame.Seen;
 import io.flowcut.activities.objects.Rle;
@@ -16,6 +17,7 @@ import io.flowcut.workflows.assembly.AssemblyResult.LeftOut;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Selects the segments of one video so that each has all objects of its frames, since a model learns what a segment lacks as background. A pair
@@ -31,6 +34,9 @@ import java.util.stream.Collectors;
  * segment of its own, the same frame twice, as an annotated image does. First all pairs are given, and then the single frames are asked for.
  */
 final class WholeFrames {
+    /** The frames without objects that a video contributes. An hour of empty footage must not outweigh the objects. */
+    private static final int BACKGROUND_FRAMES = 16;
+
     private final SourceVideo video;
     private final LabelledFrames labelled;
     private final SegmentFilter filter;
@@ -171,6 +177,7 @@ final class WholeFrames {
     void singleFrames(Consumer<SelectedSegment> sink, StepProgress progress) {
         List<Integer> alike = new ArrayList<>();
         String last = "";
+        IntStream.Builder background = IntStream.builder();
         for (int frame = 0; frame < video.frames(); frame++) {
             progress.finished(frame);
             List<Seen<Track>> all = masks.at(frame);
@@ -178,6 +185,9 @@ final class WholeFrames {
                 // Nobody looked for the other objects of this frame.
                 outside += all.size();
                 continue;
+            }
+            if (all.isEmpty() && isKnownToBeEmpty(frame)) {
+                background.add(frame);
             }
             for (Seen<Track> seen : all) {
                 Verdict verdict = inPairs(seen).get(place(seen)) ? Verdict.KEPT : verdict(seen);
@@ -197,6 +207,22 @@ final class WholeFrames {
             }
         }
         takeOne(alike, last, sink);
+        takeBackground(background.build().toArray(), sink);
+    }
+
+    /** Without the file of the tracks there are no names of frames, and every frame would seem empty. */
+    private boolean isKnownToBeEmpty(int frame) {
+        return !files.isEmpty() && labelled.contains(frame) && FrameRanges.contain(video.complete(), frame);
+    }
+
+    /** Spreads the examples of background evenly over the complete frames without objects. They teach a model not to invent objects. */
+    private void takeBackground(int[] empty, Consumer<SelectedSegment> sink) {
+        int count = Math.min(BACKGROUND_FRAMES, empty.length);
+        for (long i = 0; i < count; i++) {
+            int frame = empty[(int) ((2 * i + 1) * empty.length / (2 * count))];
+            sink.accept(new SelectedSegment(
+                    Collections.nCopies(2, files.get(frame)), new Segment(List.of(frame, frame), List.of())));
+        }
     }
 
     private void takeOne(List<Integer> alike, String digest, Consumer<SelectedSegment> sink) {

@@ -69,7 +69,7 @@ final class ListedClips {
     }
 
     private static Range<Integer> span(Split.Video clip) {
-        return FrameRanges.around(clip.reader().framesWithObjects())
+        return FrameRanges.around(clip.reader().framesInUse())
                 .map(frames -> Range.closedOpen(frames.first(), frames.end()))
                 .orElse(Range.closedOpen(0, 0));
     }

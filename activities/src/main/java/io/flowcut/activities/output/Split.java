@@ -108,6 +108,11 @@ public final class Split {
 
         IntStream framesWithObjects();
 
+        /** The frames that a model would see of the video, including its examples of background. */
+        default IntStream framesInUse() {
+            return framesWithObjects();
+        }
+
         /** The frames with objects of each class that the video has. */
         Map<String, BitSet> framesByClass();
     }

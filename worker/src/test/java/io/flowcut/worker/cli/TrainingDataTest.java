@@ -131,6 +131,36 @@ class TrainingDataTest extends CommandTest {
         assertThat(listed("model/rounds/2/train.json")).isNotEmpty().isSubsetOf(range(0, 24));
     }
 
+    private void markAsComplete(int video, int first, int end) throws IOException {
+        ObjectNode run = (ObjectNode) json("out/run.json");
+        ((ObjectNode) run.at("/videos/" + video))
+                .putArray("complete")
+                .addObject()
+                .put("first", first)
+                .put("end", end);
+        Files.writeString(folder.resolve("out/run.json"), run.toString());
+    }
+
+    @Test
+    void aDatasetKeepsSomeCompleteFramesWithoutObjectsAsBackground() throws Exception {
+        label("empty.mp4", -40, 32);
+        markAsComplete(0, 0, 32);
+        assertThat(run("dataset", "assemble", path("out"), "--out", path("set")))
+                .isNotZero();
+        assertThat(err.toString()).contains("no segment with an object");
+
+        label("whole.mp4", -6, 18, "--append");
+        markAsComplete(0, 0, 32);
+        markAsComplete(1, 4, 8);
+        succeed("dataset", "assemble", path("out"), "--out", path("set"), "--set=assembly.valShare=0");
+        export("set", "coco", "coco");
+        assertThat(images("coco/images/train/empty"))
+                .isEqualTo(IntStream.range(0, 16).mapToObj(i -> 2 * i + 1).toList());
+        assertThat(images("coco/images/train/whole")).isEqualTo(range(4, 18));
+        assertThat(json("set/statistics.json").at("/train/background").asInt()).isOne();
+        succeed("train", "--data", path("set"), "--out", path("model"), "--preset=scene", "--set=training.steps=2");
+    }
+
     @Test
     void emptyFramesAreBackgroundOnlyIfADetectorOrAPersonSaysSo() throws Exception {
         label("whole.mp4", -6, 18);
@@ -142,16 +172,11 @@ class TrainingDataTest extends CommandTest {
         export("out", "coco", "coco.json");
         assertThat(json("coco.json").get("images")).hasSize(12);
 
-        ObjectNode run = (ObjectNode) json("out/run.json");
-        ((ObjectNode) run.at("/videos/0"))
-                .putArray("complete")
-                .addObject()
-                .put("first", 4)
-                .put("end", 8);
-        Files.writeString(folder.resolve("out/run.json"), run.toString());
+        markAsComplete(0, 4, 8);
         export("out", "yolo", "complete");
         assertThat(images("complete")).isEqualTo(range(4, 18));
 
+        ObjectNode run = (ObjectNode) json("out/run.json");
         Files.writeString(
                 folder.resolve("out/run.json"), run.put("labelledBy", "prompts").toString());
         export("out", "yolo", "prompted");

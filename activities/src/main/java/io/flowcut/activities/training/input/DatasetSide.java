@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The segments with objects and the background images of one side of the split, {@code train.json} or {@code val.json}, or their single frames. Each is read from the file
+ * The segments with objects and the examples of background of one side of the split, {@code train.json} or {@code val.json}, or their single frames. Each is read from the file
  * when it is asked for, by way of the {@link SideIndex}. Thread-safe.
  */
 public final class DatasetSide extends AbstractList<Example> {
@@ -41,7 +41,7 @@ public final class DatasetSide extends AbstractList<Example> {
     public static final double SAME = 0.5;
 
     /** To be raised when the same files get another index. */
-    private static final int INDEX_VERSION = 2;
+    private static final int INDEX_VERSION = 3;
 
     private final SideIndexer source;
     private final SideIndex index;

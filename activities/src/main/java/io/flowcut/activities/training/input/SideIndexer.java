@@ -132,11 +132,13 @@ record SideIndexer(DatasetFile file, Map<String, DatasetVideo> videos, ArtifactS
         }
     }
 
-    /** Only an annotated dataset says that a segment without annotations has no objects. */
+    /** Only an annotated dataset or a mark as complete says that a segment without annotations has no objects. */
     private boolean isBackground(JsonPlace element) {
         JsonPlace source = element.get("source_video");
         DatasetVideo video = source.isMissing() ? null : videos.get(source.text());
-        return video != null && video.annotated();
+        return video != null
+                && (video.annotated()
+                        || video.isComplete(Ints.asList(element.get("frames").naturals())));
     }
 
     private Segment segment(JsonPlace element, List<Mention> mentions) {

@@ -181,7 +181,8 @@ public record LabelSelector(VideoPredictor predictor, Storage storage, RoundsCon
                     masks(undeleted) - masks(confident) - refuted,
                     refuted,
                     evidence.counts().heldBack());
-            return new Selection(video, writer.commit(), writer.count(), confident.size(), unsure, counts);
+            int withObjects = writer.count() - labels.backgroundExamples();
+            return new Selection(video, writer.commit(), withObjects, confident.size(), unsure, counts);
         }
     }
 

@@ -41,6 +41,9 @@ final class VideoLabels {
     private final ListMultimap<Integer, Integer> givenIn = ArrayListMultimap.create();
 
     private final Map<List<Integer>, Integer> givenPairs = new LinkedHashMap<>();
+    /** The examples of background, which are complete frames. */
+    private final List<Segment> background = new ArrayList<>();
+
     private final BitSet paired = new BitSet();
 
     /** Pairs come nearly in order, and a frame is in several. */
@@ -84,10 +87,17 @@ final class VideoLabels {
                     givenIn.put(frame, index);
                 }
             }
+            if (segment.objects().isEmpty()) {
+                background.add(new Segment(segment.frames(), List.of()));
+            }
             if (distinct.size() > 1 && !given(segment, distinct).isEmpty()) {
                 givenPairs.putIfAbsent(segment.frames(), index);
             }
         }
+    }
+
+    int backgroundExamples() {
+        return background.size();
     }
 
     /** The objects of a segment that a person vouches for in these of its frames. */
@@ -163,6 +173,7 @@ final class VideoLabels {
      * @param distinct the frames that were predicted, without those that repeat them
      */
     void finish(IntStream distinct) {
+        background.forEach(sink);
         List.copyOf(givenPairs.keySet()).forEach(pair -> offer(pair, List.of()));
         BitSet single = new BitSet();
         distinct.forEach(single::set);

@@ -415,6 +415,15 @@ class RoundsTest {
     }
 
     @Test
+    void examplesOfBackgroundStayInTheNextRound() throws IOException {
+        Segment background = new Segment(List.of(0, 0), List.of());
+        label(Map.of("complete", List.of(new FrameRange(0, 1))), background, red(3, 4, 0.6));
+        next("dataset", 0.5, "next");
+
+        assertThat(segments("next")).contains(background).hasSizeGreaterThan(1);
+    }
+
+    @Test
     void nothingIsAddedOutsideTheRegionNorBeyondTheDatasetsFramesWhereItsLabelOutputIsGone() throws IOException {
         Rle rightHalf = Rle.full(RedBoxes.WIDTH / 2, RedBoxes.HEIGHT)
                 .placed(RedBoxes.WIDTH / 2, 0, RedBoxes.WIDTH, RedBoxes.HEIGHT);
