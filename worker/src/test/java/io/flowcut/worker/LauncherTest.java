@@ -130,6 +130,19 @@ class LauncherTest {
         assertThat(launch(agent)).noneMatch(option -> option.startsWith("-XX:AOTCache="));
     }
 
+    @Test
+    void theHeapFollowsTheCoresAndTheMemory() throws Exception {
+        fakeJava("java", "25.0.3");
+        Path nproc = Files.createDirectories(folder.resolve("machine/bin")).resolve("nproc");
+        for (var cores : Map.of(1, 1100, 2, 1100, 16, 8800, 192, 26_400).entrySet()) {
+            Files.writeString(nproc, "#!/bin/sh\necho " + cores.getKey() + "\n");
+            assertThat(nproc.toFile().setExecutable(true)).isTrue();
+
+            assertThat(launch(Map.of("PATH", pathWith(folder.resolve("machine")))))
+                    .contains("-XX:MaxRAMPercentage=40", "-XX:ErgoHeapSizeLimit=" + cores.getValue() + "m");
+        }
+    }
+
     /** The home of a Java that prints its name and then its arguments. */
     private Path fakeJava(String name, String version) throws IOException {
         Path home = Files.createDirectory(folder.resolve(name)).toRealPath();
