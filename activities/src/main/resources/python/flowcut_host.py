@@ -1,8 +1,7 @@
 """Runs a detector in Python for FlowCut, which starts this file and talks to it through standard input and output.
 
-Each request and each answer is one line of JSON. The first request names the model. Each later one is followed by the
-pixels of a batch of images. While the model works on one batch, other threads read the next batch and encode the
-results of the previous one. It needs only NumPy, and runs on Python 3.9 or newer.
+Each request and each answer is one line of JSON. The first request names the model. Each later one says where a batch
+of images is in the memory that both processes share. It needs only NumPy, and runs on Python 3.9 or newer.
 """
 
 from __future__ import annotations
@@ -14,20 +13,20 @@ import fcntl
 import importlib.metadata
 import importlib.util
 import json
+import mmap
 import os
 import pickle
 import platform
-import queue
+import resource
 import select
 import shutil
 import signal
 import sys
 import sysconfig
-import threading
 import traceback
 import types
+import weakref
 from collections.abc import Callable, Iterator
-from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, BinaryIO, NoReturn
 
@@ -35,9 +34,6 @@ from flowcut_results import Batch, ContractError
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
-
-    # An answer, or a function that makes it.
-    Answer = dict[str, Any] | Callable[[], dict[str, Any]]
 
 # FlowCut skips what comes before this line, such as the output of a wrapper script.
 GREETING = b"\nflowcut-host\n"
@@ -169,6 +165,7 @@ class Detector(Model):
         # The folder with what a trainer has written; empty for any other model.
         self.weights: str = request["weights"]
         self.classes: list[str] = []
+        self.device = "cpu"
         self.outside = OutsideFiles(self.folder)
         self.function: Callable[[list[NDArray[Any]]], Any] | None = None
 
@@ -209,10 +206,16 @@ class Detector(Model):
         if not callable(self.function):
             raise ContractError(f"load must return a function, but returns {type(self.function).__name__}")
         self.blame(self.function)
-        return {"classes": self.classes, "takesWords": declared is None, "packages": self.packages(), "device": device}
+        self.device = device
+        return {
+            "classes": self.classes,
+            "takesWords": declared is None,
+            "packages": self.packages(),
+            "device": device,
+            "place": self.place,
+        }
 
-    def detect(self, images: list[NDArray[Any]]) -> Callable[[], dict[str, Any]]:
-        """Runs the model, and returns what makes the answer."""
+    def detect(self, images: list[NDArray[Any]]) -> dict[str, Any]:
         assert self.function is not None
         results = self.function(list(images))
         if isinstance(results, types.GeneratorType):
@@ -223,8 +226,43 @@ class Detector(Model):
             raise ContractError(f"the function returns {len(results)} results for {len(images)} images")
         batch = Batch(images[0].shape[:2], self.classes, self.floor)
         batch.take(results)
-        files = self.outside.inputs()
-        return lambda: {**batch.encode(), "files": files}
+        return {**batch.encode(), "files": self.outside.inputs(), "memory": self.memory()}
+
+    def memory(self) -> dict[str, int] | None:
+        """The bytes that a further process would need, and those that are free on the GPU. Only PyTorch tells them."""
+        torch = sys.modules.get("torch")
+        if torch is None or self.device == "cpu" or not torch.cuda.is_initialized():
+            return None
+        return {
+            "host": 1024 * resource.getrusage(resource.RUSAGE_SELF).ru_maxrss,
+            "gpu": torch.cuda.max_memory_reserved(self.device),
+            "freeOnGpu": torch.cuda.mem_get_info(self.device)[0],
+        }
+
+
+class SharedFrames:
+    """Images in the memory that FlowCut writes them to. It reuses a place only when no array refers to it any more."""
+
+    def __init__(self) -> None:
+        self.memory: mmap.mmap | bytes = b""
+        self.released: list[int] = []
+
+    def images(self, request: dict[str, Any]) -> list[NDArray[Any]]:
+        import numpy as np
+
+        if len(self.memory) < request["bytes"]:
+            with open(request["memory"], "r+b") as file:
+                self.memory = mmap.mmap(file.fileno(), request["bytes"])
+        height, width = request["height"], request["width"]
+        images = []
+        for offset in request["offsets"]:
+            pixels = np.frombuffer(self.memory, np.uint8, height * width * 3, offset)
+            weakref.finalize(pixels, self.released.append, offset)
+            images.append(pixels.reshape(height, width, 3))
+        return images
+
+    def take_released(self) -> list[int]:
+        return [self.released.pop() for _ in range(len(self.released))]
 
 
 @contextlib.contextmanager
@@ -287,22 +325,7 @@ def package_version(name: str) -> str:
         return str(module.get("__version__", "")) if "-packages" in str(module.get("__file__")) else ""
 
 
-def read_batches(requests: Any, batches: queue.SimpleQueue[list[NDArray[Any]]]) -> None:
-    """An empty batch says that no more will come. FlowCut sends at most one batch ahead, which bounds the memory."""
-    import numpy as np
-
-    try:
-        while line := requests.readline():
-            request = json.loads(line)
-            images = [np.empty((request["height"], request["width"], 3), np.uint8) for _ in range(request["count"])]
-            if any(requests.readinto(image.reshape(-1)) != image.size for image in images):
-                raise EOFError("FlowCut has stopped in the middle of a batch")
-            batches.put(images)
-    finally:
-        batches.put([])
-
-
-def attempt(model: Model, work: Callable[..., Answer], *arguments: object) -> Answer:
+def attempt(model: Model, work: Callable[..., dict[str, Any]], *arguments: object) -> dict[str, Any]:
     try:
         return work(*arguments)
     except (Exception, SystemExit) as error:
@@ -310,18 +333,10 @@ def attempt(model: Model, work: Callable[..., Answer], *arguments: object) -> An
         return {"error": model.describe(error), "image": error.image if isinstance(error, ContractError) else None}
 
 
-def send(answers: BinaryIO, model: Model, answer: Answer) -> None:
-    content = attempt(model, answer) if callable(answer) else answer
+def send(answers: BinaryIO, answer: dict[str, Any]) -> None:
     sys.stdout.flush()
-    answers.write(json.dumps(content).encode() + b"\n")
+    answers.write(json.dumps(answer).encode() + b"\n")
     answers.flush()
-
-
-def end_if_failed(sent: Future[None]) -> None:
-    """FlowCut would otherwise wait for the missing answer until its timeout."""
-    if error := sent.exception():
-        print(f"the answer cannot be sent: {error!r}", file=sys.stderr)
-        os._exit(1)
 
 
 def open_pipes() -> tuple[BinaryIO, BinaryIO]:
@@ -333,9 +348,9 @@ def open_pipes() -> tuple[BinaryIO, BinaryIO]:
     os.dup2(2, 1)
     # FlowCut would wait for a dead model for as long as a process that it has forked holds the pipes open.
     os.register_at_fork(after_in_child=lambda: [os.dup2(nothing, pipe.fileno()) for pipe in (requests, answers)])
-    # A larger pipe takes fewer switches between the processes. Only Linux has this, and it may refuse the size.
+    # With a larger pipe, the model need not wait until its answer is read. Only Linux has this, and it may refuse.
     with contextlib.suppress(AttributeError, OSError):
-        fcntl.fcntl(requests, fcntl.F_SETPIPE_SZ, 1 << 20)
+        fcntl.fcntl(answers, fcntl.F_SETPIPE_SZ, 1 << 20)
     answers.write(GREETING)
     answers.flush()
     return requests, answers
@@ -345,12 +360,11 @@ def serve() -> None:
     requests, answers = open_pipes()
     first = json.loads(requests.readline())
     model = Detector(first)
-    send(answers, model, attempt(model, model.load, first["device"], first["mayUseCpu"], first["words"]))
-    batches: queue.SimpleQueue[list[NDArray[Any]]] = queue.SimpleQueue()
-    threading.Thread(target=read_batches, args=(requests, batches), daemon=True).start()
-    with ThreadPoolExecutor(1) as sender:
-        while images := batches.get():
-            sender.submit(send, answers, model, attempt(model, model.detect, images)).add_done_callback(end_if_failed)
+    send(answers, attempt(model, model.load, first["device"], first["mayUseCpu"], first["words"]))
+    frames = SharedFrames()
+    for line in requests:
+        answer = attempt(model, model.detect, frames.images(json.loads(line)))
+        send(answers, {**answer, "released": frames.take_released()})
 
 
 def end_orphans() -> None:

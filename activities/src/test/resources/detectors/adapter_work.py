@@ -70,23 +70,90 @@ def mask2former_sees_a_frame_at_its_makers_size_and_keeps_a_small_mask():
 
     with mock.patch.object(tf.Mask2FormerForUniversalSegmentation, "forward", perfect):
         [found] = adapter("mask2former.py", folder)["load"]("cpu", WORDS)([np.zeros((1080, 1920, 3), np.uint8)])
-    mask, truth = found["mask"][0], disc(1080, 1920) > 0
+    mask, truth = found["mask"][:1][0], disc(1080, 1920) > 0
     assert sizes == [(768, 1344)], sizes
     assert found["class_id"].tolist() == [1]
     assert (mask & truth).sum() / (mask | truth).sum() > 0.97
 
 
-def sam3_encodes_each_prompt_once_and_enlarges_one_mask_at_a_time():
+def sam3_encodes_each_prompt_once_and_enlarges_masks_when_they_are_read():
     load = adapter("sam3.py", CHECKPOINTS / "sam3")["load"]
     interpolate = mock.Mock(side_effect=torch.nn.functional.interpolate)
     load.__globals__.update(interpolate=interpolate, has_bfloat16=lambda device: True)
     with spy(tf.Sam3Model, "get_text_features") as text:
         results = load("cpu", WORDS)(IMAGES)
+
     assert text.call_count == len(WORDS)
-    assert results[0]["mask"].logits[0].dtype == torch.bfloat16
+    assert results[0]["mask"].logits.dtype == torch.bfloat16
     assert not interpolate.called
     assert_accepted(results)
-    assert {call.args[0].shape[:2] for call in interpolate.call_args_list} == {(1, 1)}
+    assert interpolate.called
+
+
+def sam3_finds_the_same_in_a_batch_as_in_single_images():
+    load = adapter("sam3.py", CHECKPOINTS / "sam3")["load"]
+    alone = load("cpu", WORDS)(IMAGES)
+    load.__globals__.update(batch_size=lambda device: 4)
+    with spy(tf.Sam3Model, "get_vision_features") as vision:
+        together = load("cpu", WORDS)(IMAGES)
+
+    assert vision.call_count == 1
+    for index, one in enumerate(alone):
+        assert len(one["class_id"]) and one["class_id"].equal(together[index]["class_id"])
+        assert torch.allclose(one["confidence"], together[index]["confidence"], atol=1e-3)
+        assert (one["mask"][:] == together[index]["mask"][:]).float().mean() > 0.999
+
+
+def the_adapters_of_transformers_prepare_images_on_their_device():
+    for name, checkpoint, processor in (
+        ("transformers_detection.py", "yolos", tf.YolosImageProcessor),
+        ("grounding_dino.py", "grounding-dino", tf.GroundingDinoImageProcessor),
+        ("mask2former.py", "mask2former", tf.Mask2FormerImageProcessor),
+        ("sam3.py", "sam3", tf.Sam3ImageProcessor),
+    ):
+        detect = adapter(name, CHECKPOINTS / checkpoint)["load"]("cpu", WORDS)
+        with spy(processor, "preprocess") as preprocess:
+            detect(IMAGES)
+        assert {call.kwargs["device"] for call in preprocess.call_args_list} == {"cpu"}, name
+
+
+def edges_of(masks):
+    count = len(masks)
+    batch = Batch(tuple(masks[0].shape[-2:]), WORDS, 0.05)
+    batch.take([{"xyxy": [[0, 0, 9, 9]] * count, "confidence": [1] * count, "class_id": [0] * count, "mask": masks}] * 3)
+    return [found["edges"] for result in batch.encode()["results"] for found in result["objects"]]
+
+
+def tensors_of_any_kind_give_the_edges_of_arrays():
+    for width in (160, 164, 166, 167):
+        masks = np.random.default_rng(width).random((5, 37, width)) < 0.3
+        masks[1], masks[3] = False, True
+        tensor = torch.from_numpy(masks)
+        kinds = [
+            tensor,
+            tensor[:, None].half().requires_grad_(),
+            list(tensor.bfloat16() * 9 - 4),
+            tensor.byte() * 255,
+            tensor.transpose(1, 2).contiguous().transpose(1, 2),
+            torch.cat([torch.ones(1, dtype=torch.bool), tensor.flatten()])[1:].view(masks.shape),
+        ]
+        for kind in kinds:
+            assert edges_of(kind) == edges_of(masks)
+
+
+def the_masks_of_a_batch_leave_a_gpu_once_and_as_a_few_kilobytes_each():
+    y, x = torch.arange(1080)[:, None], torch.arange(1920)
+    masks = torch.stack([((x - 300 * i) / 150) ** 2 + ((y - 500) / 450) ** 2 < 1 for i in range(1, 6)])
+    expected = edges_of(masks.numpy())
+    copies = []
+    with (
+        mock.patch("flowcut_masks.is_on_gpu", return_value=True),
+        mock.patch.object(torch.Tensor, "cpu", lambda tensor: copies.append(tensor.nbytes) or tensor),
+    ):
+        assert edges_of(masks) == expected
+
+    [copied] = copies
+    assert copied / len(expected) < 3000, copied
 
 
 def owl_encodes_its_prompts_once_and_prepares_images_on_its_device():
@@ -174,7 +241,11 @@ def a_pytorch_without_a_gpu_takes_the_cpu_only_if_the_device_was_left_open():
 
 a_pytorch_without_a_gpu_takes_the_cpu_only_if_the_device_was_left_open()
 mask2former_sees_a_frame_at_its_makers_size_and_keeps_a_small_mask()
-sam3_encodes_each_prompt_once_and_enlarges_one_mask_at_a_time()
+sam3_encodes_each_prompt_once_and_enlarges_masks_when_they_are_read()
+sam3_finds_the_same_in_a_batch_as_in_single_images()
+the_adapters_of_transformers_prepare_images_on_their_device()
+tensors_of_any_kind_give_the_edges_of_arrays()
+the_masks_of_a_batch_leave_a_gpu_once_and_as_a_few_kilobytes_each()
 owl_encodes_its_prompts_once_and_prepares_images_on_its_device()
 yoloe_and_yolo_world_get_the_prompts_unless_they_have_classes_of_their_own()
 yolo_keeps_every_detection_of_a_crowded_batch_however_long_nms_takes()

@@ -31,7 +31,7 @@ def load(device: str, classes: list[str]) -> Callable[[list[Any]], list[dict[str
 
     @torch.inference_mode()
     def detect(images: list[Any]) -> list[dict[str, Any]]:
-        inputs = processor(images=images, text=[text] * len(images), return_tensors="pt")
+        inputs = processor(images=images, text=[text] * len(images), device=device, return_tensors="pt")
         outputs = network(**inputs.to(device, network.dtype))
         sizes = [image.shape[:2] for image in images]
         results = processor.post_process_grounded_object_detection(outputs, threshold=THRESHOLD, target_sizes=sizes)

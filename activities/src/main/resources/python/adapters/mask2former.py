@@ -22,17 +22,18 @@ MAKERS_SIZE = {"shortest_edge": 800, "longest_edge": 1333}
 
 
 class Masks:
-    """Enlarges each mask when FlowCut reads it. Enlarged at once, the masks of a batch can take many gigabytes."""
+    """Enlarges some masks when FlowCut reads them. Enlarged at once, the masks of a batch can take many gigabytes."""
 
     def __init__(self, logits: Any, size: tuple[int, int]) -> None:
         self.logits = logits
-        self.size = size
+        self.shape = (len(logits), *size)
 
     def __len__(self) -> int:
         return len(self.logits)
 
-    def __getitem__(self, index: int) -> Any:
-        return interpolate(self.logits[index][None, None], self.size, mode="bilinear")[0, 0] > 0
+    def __getitem__(self, some: slice) -> Any:
+        logits = self.logits[some][:, None]
+        return interpolate(logits, self.shape[1:], mode="bilinear")[:, 0] > 0
 
 
 def load(device: str, classes: list[str]) -> Callable[[list[Any]], list[dict[str, Any]]]:
@@ -43,7 +44,8 @@ def load(device: str, classes: list[str]) -> Callable[[list[Any]], list[dict[str
 
     @torch.inference_mode()
     def segment(image: Any) -> dict[str, Any]:
-        outputs = network(**processor(images=image, size=size, return_tensors="pt").to(device, network.dtype))
+        inputs = processor(images=image, size=size, device=device, return_tensors="pt")
+        outputs = network(**inputs.to(device, network.dtype))
         # The library's post-processing is not used, since it takes every mask through 384x384 pixels.
         probabilities = outputs.class_queries_logits[0].float().softmax(-1)[:, :-1]
         scores, pairs = probabilities.flatten().topk(len(probabilities))

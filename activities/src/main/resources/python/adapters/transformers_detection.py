@@ -21,7 +21,8 @@ def load(device: str, classes: list[str]) -> Callable[[list[Any]], list[dict[str
 
     @torch.inference_mode()
     def detect(images: list[Any]) -> list[dict[str, Any]]:
-        outputs = network(**processor(images=images, return_tensors="pt").to(device, network.dtype))
+        inputs = processor(images=images, device=device, return_tensors="pt")
+        outputs = network(**inputs.to(device, network.dtype))
         sizes = [image.shape[:2] for image in images]
         results = processor.post_process_object_detection(outputs, threshold=0.05, target_sizes=sizes)
         return [{"xyxy": one["boxes"], "confidence": one["scores"], "class_id": one["labels"]} for one in results]

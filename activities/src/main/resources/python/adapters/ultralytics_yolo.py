@@ -56,19 +56,6 @@ TEXT_PARAMS = ("optimizer", "cache", "amp", "auto_augment", "copy_paste_mode")
 MAX_DETECTIONS = 30_000
 
 
-class Masks:
-    """Gives each mask the size of its image when FlowCut reads it. All masks of a crowded batch can take gigabytes."""
-
-    def __init__(self, masks: Any) -> None:
-        self.masks = masks
-
-    def __len__(self) -> int:
-        return len(self.masks)
-
-    def __getitem__(self, index: int) -> Any:
-        return self.masks[index].data[0].bool()
-
-
 def remove_nms_time_limit() -> None:
     """In many releases, NMS gives up after two seconds, and leaves the remaining images of its batch empty."""
     module = getattr(utils, "nms", utils.ops)
@@ -103,7 +90,7 @@ def load(device: str, classes: list[str]) -> Callable[[list[Any]], list[dict[str
     def convert(result: Any) -> dict[str, Any]:
         found = {"xyxy": result.boxes.xyxy, "confidence": result.boxes.conf, "class_id": result.boxes.cls}
         if NETWORK.task == "segment":
-            found["mask"] = [] if result.masks is None else Masks(result.masks)
+            found["mask"] = [] if result.masks is None else result.masks.data
         return found
 
     def detect(images: list[Any]) -> list[dict[str, Any]]:

@@ -130,6 +130,25 @@ public final class Rle {
         return complete(width, height, runs, left);
     }
 
+    /** @param edges {@code y * width + x} of the pixels that differ from the one above them, ascending. Above the first row is outside the mask */
+    public static Rle ofEdges(int width, int height, int[] edges) {
+        int[] places = new int[edges.length];
+        for (int i = 0; i < edges.length; i++) {
+            places[i] = edges[i] % width * height + edges[i] / width;
+        }
+        Arrays.sort(places);
+        RunBuilder runs = new RunBuilder(edges.length + 1);
+        for (int i = 0; i < places.length; ) {
+            int start = places[i++];
+            int endOfColumn = (start / height + 1) * height;
+            int end = i < places.length && places[i] < endOfColumn ? places[i++] : endOfColumn;
+            runs.add(false, start - runs.pixels);
+            runs.add(true, end - start);
+        }
+        runs.add(false, width * height - runs.pixels);
+        return new Rle(width, height, runs.toArray());
+    }
+
     /**
      * A mask from COCO's compressed counts.
      *

@@ -8,7 +8,6 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.segment.crf.ColourMeter;
 import io.flowcut.workflows.video.Box;
 import io.flowcut.workflows.video.VideoInfo;
-import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
@@ -60,9 +59,11 @@ public final class Appearance {
         RgbImage sample = image.sample(box, step);
         byte[] lab = ColourMeter.lab(sample, new Box(0, 0, sample.width(), sample.height()));
         double[][] stripes = new double[STRIPES][BINS];
+        int[] pixels = new int[STRIPES];
         for (int y = 0, at = 0; y < box.height(); y += step) {
             for (int x = 0; x < box.width(); x += step, at += 3) {
                 if (inside.has(box.left() + x, box.top() + y)) {
+                    pixels[y * STRIPES / box.height()]++;
                     count(
                             stripes[y * STRIPES / box.height()],
                             (lab[at] & 0xff) / 255.0 * (LIGHTNESS_BINS - 1),
@@ -73,7 +74,8 @@ public final class Appearance {
         }
         float[] roots = new float[STRIPES * BINS];
         for (int stripe = 0; stripe < STRIPES; stripe++) {
-            double sum = Math.max(1, Arrays.stream(stripes[stripe]).sum());
+            // Each pixel adds 1 to the bins of its stripe.
+            double sum = Math.max(1, pixels[stripe]);
             for (int bin = 0; bin < BINS; bin++) {
                 if (stripes[stripe][bin] > 0) {
                     roots[stripe * BINS + bin] = Math.round(STEPS * Math.sqrt(stripes[stripe][bin] / sum));
@@ -94,13 +96,17 @@ public final class Appearance {
         int firstLightness = Math.min((int) lightness, LIGHTNESS_BINS - 2);
         int firstA = Math.min((int) a, CHROMA_BINS - 2);
         int firstB = Math.min((int) b, CHROMA_BINS - 2);
-        for (int i = firstLightness; i <= firstLightness + 1; i++) {
-            for (int j = firstA; j <= firstA + 1; j++) {
-                for (int k = firstB; k <= firstB + 1; k++) {
-                    bins[(i * CHROMA_BINS + j) * CHROMA_BINS + k] +=
-                            (1 - Math.abs(lightness - i)) * (1 - Math.abs(a - j)) * (1 - Math.abs(b - k));
-                }
-            }
-        }
+        int first = (firstLightness * CHROMA_BINS + firstA) * CHROMA_BINS + firstB;
+        double lighter = lightness - firstLightness;
+        share(bins, first, 1 - lighter, a - firstA, b - firstB);
+        share(bins, first + CHROMA_BINS * CHROMA_BINS, lighter, a - firstA, b - firstB);
+    }
+
+    /** Shares a weight among the four bins of one lightness, by the distances from the first of them. */
+    private static void share(double[] bins, int first, double weight, double a, double b) {
+        bins[first] += weight * (1 - a) * (1 - b);
+        bins[first + 1] += weight * (1 - a) * b;
+        bins[first + CHROMA_BINS] += weight * a * (1 - b);
+        bins[first + CHROMA_BINS + 1] += weight * a * b;
     }
 }

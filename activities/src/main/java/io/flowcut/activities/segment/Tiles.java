@@ -59,8 +59,11 @@ public final class Tiles {
      */
     public static List<List<FrameObject>> detect(
             List<RgbImage> images, int count, Function<List<RgbImage>, List<List<FrameObject>>> detector) {
+        if (count <= 1) {
+            return detector.apply(images);
+        }
         List<Tiles> all = images.stream().map(image -> new Tiles(image, count)).toList();
-        int each = count > 1 ? count * count : 0;
+        int each = count * count;
         List<Integer> numbers = IntStream.range(0, each * images.size()).boxed().toList();
         // A tile is cut when its batch is run.
         List<List<FrameObject>> inTiles =

@@ -12,7 +12,6 @@ import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,11 +31,8 @@ final class ModelProcess implements AutoCloseable {
 
     private static final String HOST = "flowcut_host.py";
     private static final String TRAINER = "flowcut_trainer.py";
-    private static final List<String> HOST_FILES = List.of(HOST, TRAINER, "flowcut_results.py");
+    private static final List<String> HOST_FILES = List.of(HOST, TRAINER, "flowcut_results.py", "flowcut_masks.py");
     private static final String GREETING = "flowcut-host";
-
-    /** Java copies what it writes into a native buffer, and one of this size stays in the CPU's cache. */
-    private static final int SLICE = 1 << 17;
 
     /** How long the process gets to end, and its last words to arrive. */
     private static final Duration ENDING = Duration.ofSeconds(5);
@@ -47,6 +43,7 @@ final class ModelProcess implements AutoCloseable {
     private final Duration timeout;
     private final WorkFolder work;
     private final Path folder;
+    private final SharedFrames frames;
     private final Process process;
     private final BufferedReader answers;
     private final ModelOutput output;
@@ -74,9 +71,15 @@ final class ModelProcess implements AutoCloseable {
         work = new WorkFolder(parent);
         try {
             folder = unpack(source);
+            frames = new SharedFrames(work.path());
+        } catch (IOException e) {
+            work.close();
+            throw FlowCutException.storage(work.path(), "cannot be written: " + e.getMessage(), e);
+        }
+        try {
             process = start(python);
         } catch (RuntimeException e) {
-            work.close();
+            release();
             throw e;
         }
         answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
@@ -84,21 +87,17 @@ final class ModelProcess implements AutoCloseable {
     }
 
     /** A model of one file runs in an empty folder, so that it cannot come to depend on a file which its digest leaves out. */
-    private Path unpack(PythonSource source) {
-        try {
-            for (String name : HOST_FILES) {
-                byte[] code = Resources.toByteArray(Resources.getResource(ModelProcess.class, "/python/" + name));
-                Files.write(work.path().resolve(name), code);
-            }
-            if (!source.isOneFile()) {
-                return source.path();
-            }
-            Path copy = Files.createDirectory(work.path().resolve("alone"));
-            Files.copy(file, copy.resolve(PythonSource.MAIN));
-            return copy;
-        } catch (IOException e) {
-            throw FlowCutException.storage(work.path(), "cannot be written: " + e.getMessage(), e);
+    private Path unpack(PythonSource source) throws IOException {
+        for (String name : HOST_FILES) {
+            byte[] code = Resources.toByteArray(Resources.getResource(ModelProcess.class, "/python/" + name));
+            Files.write(work.path().resolve(name), code);
         }
+        if (!source.isOneFile()) {
+            return source.path();
+        }
+        Path copy = Files.createDirectory(work.path().resolve("alone"));
+        Files.copy(file, copy.resolve(PythonSource.MAIN));
+        return copy;
     }
 
     private Process start(Interpreter python) {
@@ -130,18 +129,30 @@ final class ModelProcess implements AutoCloseable {
     void begin(Map<String, ?> further) {
         Map<String, Object> request = new HashMap<>(further);
         request.putAll(Map.of("folder", folder.toString(), "file", file.toString(), "oneFile", source.isOneFile()));
-        send(request, List.of());
+        send(request);
+    }
+
+    /** Sends images of one size to a detector. */
+    void send(List<RgbImage> images) {
+        try {
+            send(frames.put(images));
+        } catch (IOException e) {
+            // Either this was closed meanwhile, or the memory cannot be had. No answer must be waited for.
+            log.info("{}: its process cannot get the images: {}", file, e.toString());
+            stop();
+        }
     }
 
     /**
-     * Sends a request with the pixels of some images. Answers come in the order of the requests.
+     * Sends a request. Answers come in the order of the requests.
      *
      * If the process has ended or takes too long, {@link #receive} reports that.
      */
-    void send(Map<String, ?> request, List<RgbImage> images) {
+    void send(Map<String, ?> request) {
         Future<?> deadline = deadline();
         try {
-            write(request, images);
+            process.getOutputStream().write(Json.line(request));
+            process.getOutputStream().flush();
         } catch (IOException e) {
             log.debug("{}: its process takes no more requests", file, e);
         } finally {
@@ -168,7 +179,9 @@ final class ModelProcess implements AutoCloseable {
     JsonNode receiveWithoutTimeout(String doing) {
         try {
             awaitGreeting();
-            return Json.COMPACT.readTree(nextLine());
+            JsonNode answer = Json.COMPACT.readTree(nextLine());
+            answer.path("released").forEach(offset -> frames.release(offset.asLong()));
+            return answer;
         } catch (IOException e) {
             close();
             throw failure(doing, e);
@@ -190,18 +203,6 @@ final class ModelProcess implements AutoCloseable {
         while (!greeted) {
             greeted = nextLine().equals(GREETING);
         }
-    }
-
-    private void write(Map<String, ?> request, List<RgbImage> images) throws IOException {
-        OutputStream out = process.getOutputStream();
-        out.write(Json.line(request));
-        for (RgbImage image : images) {
-            byte[] pixels = image.pixels();
-            for (int start = 0; start < pixels.length; start += SLICE) {
-                out.write(pixels, start, Math.min(SLICE, pixels.length - start));
-            }
-        }
-        out.flush();
     }
 
     private String nextLine() throws IOException {
@@ -286,6 +287,14 @@ final class ModelProcess implements AutoCloseable {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.toHandle().destroyForcibly();
         }
-        work.close();
+        release();
+    }
+
+    private void release() {
+        try (work) {
+            frames.close();
+        } catch (IOException e) {
+            log.warn("{}: the memory of its images is not freed: {}", file, e.toString());
+        }
     }
 }

@@ -51,7 +51,7 @@ public final class PythonTrainer implements AutoCloseable {
         description = process.receive("while loading");
         if (description.has("error")) {
             process.close();
-            throw PythonDetector.failure(description, ErrorType.MISSING_MODEL, "while loading");
+            throw ModelInstance.failure(description, ErrorType.MISSING_MODEL, "while loading");
         }
     }
 
@@ -86,16 +86,14 @@ public final class PythonTrainer implements AutoCloseable {
      * @param params a JSON object, or empty
      */
     public void train(Path data, Path out, Optional<Path> restored, Path copies, String params) {
-        process.send(
-                Map.of(
-                        "data", data.toString(),
-                        "out", out.toString(),
-                        "restored", restored.map(Path::toString).orElse(""),
-                        "copies", copies.toString(),
-                        "params", params,
-                        "device", python.torchDevice(),
-                        "mayUseCpu", python.device().equals("auto")),
-                List.of());
+        process.send(Map.of(
+                "data", data.toString(),
+                "out", out.toString(),
+                "restored", restored.map(Path::toString).orElse(""),
+                "copies", copies.toString(),
+                "params", params,
+                "device", python.torchDevice(),
+                "mayUseCpu", python.device().equals("auto")));
     }
 
     /**
@@ -106,7 +104,7 @@ public final class PythonTrainer implements AutoCloseable {
     public Message next() {
         JsonNode message = process.receiveWithoutTimeout("while training");
         if (message.has("error")) {
-            throw PythonDetector.failure(message, ErrorType.BAD_MODEL, "while training");
+            throw ModelInstance.failure(message, ErrorType.BAD_MODEL, "while training");
         }
         if (message.has("stopped")) {
             throw new FlowCutException(ErrorType.MODEL_CRASHED, file + ": its process was stopped by SIGTERM");

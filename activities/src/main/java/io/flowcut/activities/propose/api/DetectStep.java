@@ -33,8 +33,8 @@ import java.util.stream.IntStream;
 
 /** What a detector finds in the key frames of a chunk, or of a part of a shot. */
 public final class DetectStep implements FrameStep<DetectStep.Input> {
-    /** To be raised whenever the same frames and detector give other detections. */
-    private static final int VERSION = 4;
+    /** To be raised whenever the same frames and detector give other records. */
+    private static final int VERSION = 5;
 
     /** Time stamps are rounded, in some containers to milliseconds. */
     private static final double ROUNDING = 0.001;

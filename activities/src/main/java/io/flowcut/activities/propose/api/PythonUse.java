@@ -24,8 +24,8 @@ import java.util.Optional;
 
 /** One step's use of a detector in Python. */
 final class PythonUse implements Detector {
-    /** Four batches fit into a worker's default memory, so that decoding, sending, the model and storing overlap. It holds eight frames of 1080p. */
-    private static final long BATCH_BYTES = 96 << 20;
+    /** Four batches fit into a worker's default memory for frames, so that decoding, sending, the model and storing overlap. */
+    private static final long BATCH_BYTES = Runtime.getRuntime().maxMemory() / 10;
 
     private final DetectorConfig config;
     private final PythonModel planned;

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
  */
 public record DetectionFilter(Map<String, String> classes, double minScore) {
     /** To be raised whenever the same detections give other objects. */
-    static final int VERSION = 3;
+    static final int VERSION = 4;
 
     private static final KeyFrameCodec CODEC = new KeyFrameCodec();
 

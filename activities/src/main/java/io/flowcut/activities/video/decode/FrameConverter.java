@@ -9,12 +9,14 @@ import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.avutil.AVPixFmtDescriptor;
 import org.bytedeco.ffmpeg.global.avutil;
 import org.bytedeco.ffmpeg.global.swscale;
 import org.bytedeco.ffmpeg.swscale.SwsContext;
 import org.bytedeco.javacpp.BytePointer;
+import org.bytedeco.javacpp.CLongPointer;
 import org.bytedeco.javacpp.DoublePointer;
 import org.bytedeco.javacpp.IntPointer;
 import org.bytedeco.javacpp.PointerPointer;
@@ -29,6 +31,9 @@ public final class FrameConverter implements AutoCloseable {
     private static final int FLAGS = swscale.SWS_ACCURATE_RND | swscale.SWS_FULL_CHR_H_INT | swscale.SWS_FULL_CHR_H_INP;
     /** Vector code writes whole registers at the end of a row. */
     private static final int ALIGNMENT = 64;
+
+    /** So many rows of 4K in RGB fit into a core's own cache. */
+    private static final int SLICE_ROWS = 32;
 
     private static final String UNKNOWN_FORMAT = "the frame's pixel format cannot be converted";
 
@@ -69,15 +74,42 @@ public final class FrameConverter implements AutoCloseable {
         int rowBytes = 3 * size.width();
         SwsContext scaler = prepare(frame, size, avutil.AV_PIX_FMT_RGB24, swscale.SWS_BILINEAR);
         setColourSpace(scaler, frame);
-        if (scale(scaler, frame, rowBytes, size.height(), 1) != size.height()) {
-            return Optional.empty();
-        }
         byte[] pixels = arrays.apply(rowBytes * size.height());
+        return scaleInSlices(scaler, frame, rowBytes, pixels) == size.height()
+                ? Optional.of(new RgbImage(size.width(), size.height(), pixels))
+                : Optional.empty();
+    }
+
+    /** Each slice is copied to the heap while it is in the CPU's cache. Returns the height of what FFmpeg wrote. */
+    private int scaleInSlices(SwsContext scaler, AVFrame frame, int rowBytes, byte[] pixels) {
+        // FFmpeg may hold back rows, and write them with the next slice.
+        reserve(rowBytes, 2 * SLICE_ROWS, 1);
         ByteBuffer converted = row(0).asByteBuffer();
-        for (int y = 0; y < size.height(); y++) {
-            converted.get(stride * y, pixels, rowBytes * y, rowBytes);
+        int chromaShift = avutil.av_pix_fmt_desc_get(frame.format()).log2_chroma_h();
+        int written = 0;
+        try (CLongPointer sources = new CLongPointer(4L).zero();
+                CLongPointer targets = new CLongPointer(4L).zero();
+                IntPointer strides = new IntPointer(stride, 0, 0, 0)) {
+            long[] planes = IntStream.range(0, 3)
+                    .mapToLong(plane -> frame.data(plane).address())
+                    .toArray();
+            int[] lines = IntStream.range(0, 3).map(frame::linesize).toArray();
+            PointerPointer<?> from = new PointerPointer<>(sources);
+            PointerPointer<?> to = new PointerPointer<>(targets);
+            for (int top = 0; top < frame.height(); top += SLICE_ROWS) {
+                for (int plane = 0; plane < planes.length; plane++) {
+                    sources.put(plane, planes[plane] + (long) lines[plane] * (plane == 0 ? top : top >> chromaShift));
+                }
+                // FFmpeg takes the address of the image's first row.
+                targets.put(0, rows.address() - (long) written * stride);
+                int height = Math.min(SLICE_ROWS, frame.height() - top);
+                int made = swscale.sws_scale(scaler, from, frame.linesize(), top, height, to, strides);
+                for (int y = 0; y < made; y++) {
+                    converted.get(stride * y, pixels, rowBytes * written++, rowBytes);
+                }
+            }
         }
-        return Optional.of(new RgbImage(size.width(), size.height(), pixels));
+        return written;
     }
 
     /** The green channel of what {@link #convert} gives. */
@@ -224,12 +256,7 @@ public final class FrameConverter implements AutoCloseable {
 
     /** Returns the height of what FFmpeg wrote to {@link #rows}. */
     private int scale(SwsContext scaler, AVFrame frame, int rowBytes, int height, int planes) {
-        stride = (rowBytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
-        long size = (long) stride * (height + 1) * planes;
-        if (rows.capacity() < size) {
-            rows.close();
-            rows = new BytePointer(size).retainReference();
-        }
+        reserve(rowBytes, height, planes);
         try (PointerPointer<BytePointer> targets = new PointerPointer<>(4L).zero();
                 IntPointer strides = new IntPointer(4L).zero()) {
             for (int plane = 0; plane < planes; plane++) {
@@ -238,6 +265,15 @@ public final class FrameConverter implements AutoCloseable {
             }
             PointerPointer<?> sources = new PointerPointer<>(frame);
             return swscale.sws_scale(scaler, sources, frame.linesize(), 0, frame.height(), targets, strides);
+        }
+    }
+
+    private void reserve(int rowBytes, int height, int planes) {
+        stride = (rowBytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
+        long size = (long) stride * (height + 1) * planes;
+        if (rows.capacity() < size) {
+            rows.close();
+            rows = new BytePointer(size).retainReference();
         }
     }
 

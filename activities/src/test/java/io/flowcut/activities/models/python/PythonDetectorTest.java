@@ -39,6 +39,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PythonDetectorTest {
     private static final List<RgbImage> IMAGE = List.of(Pictures.moving(80, 50, 0, 0, 0));
@@ -90,17 +91,19 @@ class PythonDetectorTest {
                         e -> assertThat(e.type()).as(e.getMessage()).isEqualTo(type));
     }
 
-    @Test
-    void theModelGetsRgbArraysAndItsMasksComeBackPixelForPixel() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {37, 38, 40, 44})
+    void theModelGetsRgbArraysAndItsMasksComeBackPixelForPixel(int width) throws IOException {
         Random random = new Random(1);
         List<RgbImage> images = new ArrayList<>();
-        for (Box part : List.of(new Box(0, 0, 37, 23), new Box(5, 0, 9, 23), new Box(30, 20, 7, 3))) {
-            byte[] pixels = new byte[3 * 37 * 23];
+        for (Box part : List.of(new Box(0, 0, width, 23), new Box(5, 0, 9, 23), new Box(width - 7, 20, 7, 3))) {
+            byte[] pixels = new byte[3 * width * 23];
             random.nextBytes(pixels);
-            for (int i = 0; i < 37 * 23; i++) {
-                pixels[3 * i] = (byte) (part.meets(new Box(i % 37, i / 37, 1, 1)) && random.nextInt(4) > 0 ? 200 : 0);
+            for (int i = 0; i < width * 23; i++) {
+                pixels[3 * i] =
+                        (byte) (part.meets(new Box(i % width, i / width, 1, 1)) && random.nextInt(4) > 0 ? 200 : 0);
             }
-            images.add(new RgbImage(37, 23, pixels));
+            images.add(new RgbImage(width, 23, pixels));
         }
 
         List<List<FrameObject>> found = returning(
@@ -112,7 +115,7 @@ class PythonDetectorTest {
             assertThat(found.get(i))
                     .extracting(FrameObject::mask, FrameObject::score, FrameObject::category, FrameObject::boxOnly)
                     .containsExactly(tuple(
-                            Rle.encode(BinaryMask.where(37, 23, at -> pixels[3 * at] != 0)), 0.7, "dog", false));
+                            Rle.encode(BinaryMask.where(width, 23, at -> pixels[3 * at] != 0)), 0.7, "dog", false));
         }
     }
 
@@ -155,6 +158,52 @@ class PythonDetectorTest {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    @Test
+    void theImagesThatAModelKeepsStayAsTheyWereAndTheOthersShareTheirMemory() throws IOException {
+        PythonDetector detector = of("""
+                kept, places = [], set()
+                def detect(images):
+                    level = int(images[0][0, 0, 0])
+                    if level % 10 == 0:
+                        kept.append((level, images[0][:1, :1]))
+                    assert all(part[0, 0, 0] == known for known, part in kept), "an image was overwritten"
+                    places.add(images[0].ctypes.data)
+                    images[0][1:] = 0
+                    return [dict(xyxy=[[0, 0, len(places), 9]], confidence=[0.9], class_id=[0])]
+                def load(device, classes):
+                    return detect
+                """);
+
+        long places = IntStream.range(1, 100)
+                .mapToLong(level -> 50 * columnsFound(detector, level) / 9)
+                .max()
+                .orElseThrow();
+        assertThat(places).isBetween(5L, 20L);
+    }
+
+    @Test
+    void masksWithAChannelAndBoxesThatBfloat16HasRoundedAreAccepted() throws IOException {
+        PythonDetector detector = returning("[dict(xyxy=[[1504, 0, 1512, 8]] * 4, confidence=np.ones((4, 1)),"
+                + " class_id=[0] * 4, mask=np.broadcast_to(abs(np.arange(1920) - 1502) < 5, (4, 1, 8, 1920)))]");
+
+        assertThat(detector.detectAll(List.of(new RgbImage(1920, 8, new byte[3 * 1920 * 8])))
+                        .get(0))
+                .extracting(FrameObject::mask)
+                .containsExactlyElementsOf(Collections.nCopies(4, Rle.ofBox(new Box(1498, 0, 9, 8), 1920, 8)));
+        assertThat(detector.warnings()).isEmpty();
+    }
+
+    @Test
+    void aMaskWithNaNCostsOnlyAWeakDetection() throws IOException {
+        String result = "[dict(xyxy=[[0, 0, 80, 50]] * 2, confidence=[%s, 0.9], class_id=[0, 1],"
+                + " mask=np.ones((2, 50, 80)) * [[[np.nan]], [[1]]])]";
+
+        assertThat(returning(result.formatted("0.1")).detectAll(IMAGE).get(0))
+                .extracting(FrameObject::category, FrameObject::mask)
+                .containsExactly(tuple("dog", Rle.full(80, 50)));
+        assertFails(returning(result.formatted("0.3")), ErrorType.BAD_MODEL).hasMessageContaining("NaN");
     }
 
     @Test

@@ -9,6 +9,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.bytedeco.ffmpeg.avutil.AVFrame;
 import org.bytedeco.ffmpeg.global.avutil;
+import org.bytedeco.ffmpeg.global.swscale;
+import org.bytedeco.ffmpeg.swscale.SwsContext;
 import org.bytedeco.javacpp.Pointer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -84,6 +86,39 @@ class FrameConverterTest {
             } finally {
                 avutil.av_frame_free(frame);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"yuv420p", "yuv422p", "yuv444p"})
+    void theQuickConversionInSlicesGivesThePixelsOfOneCall(String format) {
+        avutil.av_log_set_level(avutil.AV_LOG_QUIET);
+        int pixelFormat = avutil.av_get_pix_fmt(format);
+        AVFrame frame = avutil.av_frame_alloc().width(86).height(102).format(pixelFormat);
+        AVFrame whole = avutil.av_frame_alloc().width(86).height(102).format(avutil.AV_PIX_FMT_RGB24);
+        SwsContext scaler = swscale.sws_getContext(
+                86, 102, pixelFormat, 86, 102, whole.format(), swscale.SWS_BILINEAR, null, null, (double[]) null);
+        try (FrameConverter converter = new FrameConverter()) {
+            assertThat(avutil.av_frame_get_buffer(frame, 0)).isZero();
+            assertThat(avutil.av_frame_get_buffer(whole, 64)).isZero();
+            byte[] noise = new byte[(int) frame.buf(0).size()];
+            new Random(1).nextBytes(noise);
+            frame.buf(0).data().put(noise);
+            swscale.sws_scale(scaler, frame.data(), frame.linesize(), 0, 102, whole.data(), whole.linesize());
+            byte[] expected = new byte[3 * 86 * 102];
+            for (int y = 0; y < 102; y++) {
+                whole.data(0).position((long) y * whole.linesize(0)).get(expected, 3 * 86 * y, 3 * 86);
+            }
+
+            assertThat(converter
+                            .convertQuickly(frame, new FrameSize(86, 102), byte[]::new)
+                            .orElseThrow()
+                            .pixels())
+                    .isEqualTo(expected);
+        } finally {
+            swscale.sws_freeContext(scaler);
+            avutil.av_frame_free(frame);
+            avutil.av_frame_free(whole);
         }
     }
 
