@@ -267,7 +267,7 @@ public final class Benchmark {
             case DETECTOR -> {
                 Model<GraphDetector> model = open(folder, runtime, GraphDetector.class);
                 Function<List<RgbImage>, List<List<Tensor>>> detect =
-                        frames -> model.run("frames", detector -> detector.outputs(frames));
+                        frames -> model.run("frames", detector -> detector.outputs(detector.inputs(frames)));
                 yield batched(Detector.batch(model.network()).size(), frame, true, detect, Benchmark::sorted);
             }
             case OUTLINE -> {

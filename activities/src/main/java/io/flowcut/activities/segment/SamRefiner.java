@@ -10,6 +10,7 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.flow.CoarseFlow.Motion;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.models.Architectures;
+import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.sam2.Sam;
@@ -68,7 +69,7 @@ public record SamRefiner(OutlineConfig outline, Supplier<ModelFolder> found, Mod
     /** Refines the tracks of a window, unless that is stored. */
     public StepStats run(VideoKeys keys, FrameRange window, ArtifactRef tracks, Host host, StepProgress progress) {
         FrameSize size = new FrameSize(keys.video().width(), keys.video().height()).withinPixels(MOST_PIXELS);
-        long bytes = ShotMasks.BYTES + ShotImages.bytes(size, window.size());
+        long bytes = ShotMasks.bytes(runtime.device(Engines.PYTORCH)) + ShotImages.bytes(size, window.size());
         Function<IntConsumer, List<byte[]>> refining = finished -> {
             List<RefinedShot> refined = new ArrayList<>();
             for (ShotTracks shot : StoredJson.readOrLost(host.store(), tracks, ShotTracks[].class)) {

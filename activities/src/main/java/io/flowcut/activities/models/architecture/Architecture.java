@@ -19,7 +19,7 @@ import java.util.function.Function;
  * @param hub {@link Hub#NONE} for graphs that users export
  * @param loader the digest is checked before it is called
  * @param trial holds what a model computes against what such a model is for
- * @param callsAtOnce on a CPU; 1 where a call keeps all cores busy, or {@code ModelRuntime.ONE_CALL_A_CORE}
+ * @param callsAtOnce 1 where a call keeps all cores or a GPU busy, or {@code ModelRuntime.ONE_CALL_A_CORE}, which a GPU takes as 1
  */
 public record Architecture<N extends AutoCloseable>(
         ModelCard.Kind kind,

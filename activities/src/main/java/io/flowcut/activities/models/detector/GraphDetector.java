@@ -92,7 +92,7 @@ public final class GraphDetector implements Detector {
     /** No drawn image shows every detector one of its classes, so this can only see that the outputs fit the layout and the card. */
     private Finding trial() {
         try {
-            objects(List.of(new Texture(640, 360).part(0, 0, 640, 360, false)));
+            objects(List.of(new Texture(640, 360).part(0, 0, 640, 360, false)), this::outputs);
         } catch (Layout.Mismatch e) {
             return Finding.wrong(String.valueOf(e.getMessage()));
         }
@@ -102,18 +102,29 @@ public final class GraphDetector implements Detector {
                 + assumption.map(clause -> "; " + clause).orElse(""));
     }
 
+    /** @param pixels begins with so many images, resized and normalised */
+    public record Inputs(int count, Tensor pixels) {}
+
     @Override
     public List<List<FrameObject>> detectAll(List<RgbImage> frames) {
+        return detectAll(frames, this::outputs);
+    }
+
+    /**
+     * Prepares the images and decodes the outputs on the caller's thread, so that a GPU can work on another batch meanwhile.
+     *
+     * @param network calls {@link #outputs(Inputs)} where the network runs
+     */
+    public List<List<FrameObject>> detectAll(List<RgbImage> frames, Function<Inputs, List<List<Tensor>>> network) {
         try {
-            return objects(frames);
+            return objects(frames, network);
         } catch (Layout.Mismatch e) {
             throw new FlowCutException(ErrorType.BAD_MODEL, folder.path() + ": " + e.getMessage(), e);
         }
     }
 
-    /** A GPU waits while its images are resized and its outputs are decoded, so all cores do that. */
-    private List<List<FrameObject>> objects(List<RgbImage> frames) {
-        List<List<Tensor>> outputs = outputs(frames);
+    private List<List<FrameObject>> objects(List<RgbImage> frames, Function<Inputs, List<List<Tensor>>> network) {
+        List<List<Tensor>> outputs = network.apply(inputs(frames));
         return IntStream.range(0, frames.size())
                 .parallel()
                 .mapToObj(i -> objects(outputs.get(i), frame(frames.get(i))))
@@ -124,11 +135,25 @@ public final class GraphDetector implements Detector {
         return layout.frame(image, folder.card().input(), card.side());
     }
 
-    /** What the graph gives for each of images of one size, as for a batch of one. */
-    public List<List<Tensor>> outputs(List<RgbImage> frames) {
-        List<RgbImage> inputs =
+    public Inputs inputs(List<RgbImage> frames) {
+        List<RgbImage> resized =
                 frames.parallelStream().map(image -> frame(image).input()).toList();
-        if (takesBatches && inputs.size() > 1) {
+        // The CUDA provider plans each convolution again for a new shape, so a slightly smaller batch is filled up.
+        int last = lastBatch;
+        int count = resized.size();
+        int size = takesBatches && count > 1 && count < last && 3 * count >= 2 * last ? last : count;
+        if (count > 1) {
+            lastBatch = size;
+        }
+        List<RgbImage> filled =
+                IntStream.range(0, size).mapToObj(i -> resized.get(i % count)).toList();
+        RgbImage first = resized.getFirst();
+        return new Inputs(count, images.of(filled, first.height(), first.width()));
+    }
+
+    /** What the graph gives for each image, as for a batch of one. */
+    public List<List<Tensor>> outputs(Inputs inputs) {
+        if (takesBatches && inputs.count() > 1) {
             try {
                 return runTogether(inputs);
             } catch (EngineException | Layout.Mismatch e) {
@@ -141,26 +166,23 @@ public final class GraphDetector implements Detector {
                 log.warn("{} fails on a batch, and gets one image at a time: {}", name, EngineFailures.reason(e));
             }
         }
-        return inputs.stream().map(input -> run(List.of(input))).toList();
+        return IntStream.range(0, inputs.count())
+                .mapToObj(i -> run(inputs.pixels().item(i)))
+                .toList();
     }
 
-    private List<List<Tensor>> runTogether(List<RgbImage> inputs) {
-        // The CUDA provider plans each convolution anew for a new shape, so a slightly smaller batch is filled up.
-        int size = inputs.size() < lastBatch && 3 * inputs.size() >= 2 * lastBatch ? lastBatch : inputs.size();
-        lastBatch = size;
-        List<Tensor> outputs = run(IntStream.range(0, size)
-                .mapToObj(i -> inputs.get(i % inputs.size()))
-                .toList());
+    private List<List<Tensor>> runTogether(Inputs inputs) {
+        int size = inputs.pixels().length(0);
+        List<Tensor> outputs = run(inputs.pixels());
         if (outputs.stream().anyMatch(output -> output.shape().length == 0 || output.length(0) != size)) {
             throw new Layout.Mismatch("gives " + outputs + " for " + size + " images");
         }
-        return IntStream.range(0, inputs.size())
+        return IntStream.range(0, inputs.count())
                 .mapToObj(i -> outputs.stream().map(output -> output.item(i)).toList())
                 .toList();
     }
 
-    private List<Tensor> run(List<RgbImage> inputs) {
-        Tensor pixels = images.of(inputs, inputs.get(0).height(), inputs.get(0).width());
+    private List<Tensor> run(Tensor pixels) {
         List<Port> ports = signature.inputs();
         return graph.run(
                 ports.stream().map(port -> input(port, pixels)).toList(),

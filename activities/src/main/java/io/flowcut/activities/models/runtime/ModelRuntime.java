@@ -82,7 +82,7 @@ public final class ModelRuntime implements AutoCloseable {
      * A model of the cache, for one activity. Models of the same kind that nobody uses are unloaded.
      *
      * @param loader always the same one for a folder; the digest is checked before it is called
-     * @param callsAtOnce on a CPU
+     * @param callsAtOnce a GPU takes one at a time unless this is a larger number
      */
     public <N extends AutoCloseable> Model<N> open(
             ModelFolder folder, BiFunction<ModelFolder, Placement, N> loader, int callsAtOnce) {
@@ -148,7 +148,8 @@ public final class ModelRuntime implements AutoCloseable {
             String name, String engine, Function<Placement, N> loader, int callsAtOnce) {
         int threads = callsAtOnce > 0 ? engines.threads() : 1;
         Supplier<Placement> placement = () -> new Placement(engines, engine, devices.of(engine), threads);
-        Function<ComputeDevice, Executor> executors = device -> executor(device.isGpu() ? 1 : callsAtOnce);
+        Function<ComputeDevice, Executor> executors =
+                device -> executor(device.isGpu() ? Math.max(1, callsAtOnce) : callsAtOnce);
         return new Network<>(name, placement, loader, executors, Engines::releaseGpuCache);
     }
 

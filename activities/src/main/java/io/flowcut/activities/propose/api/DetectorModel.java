@@ -1,9 +1,11 @@
 package io.flowcut.activities.propose.api;
 
+import com.google.common.base.Suppliers;
 import io.flowcut.activities.base.storage.Scratch;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.Architectures;
 import io.flowcut.activities.models.detector.Detector;
+import io.flowcut.activities.models.detector.GraphDetector;
 import io.flowcut.activities.models.runtime.BatchSize;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
@@ -50,9 +52,9 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
         if (packaged.isPresent()) {
             return packaged(packaged.get(), runtime);
         }
-        Supplier<Model<Detector>> opening =
-                () -> Architectures.open(runtime, name, ModelCard.Kind.DETECTOR, Detector.class);
-        try (Model<Detector> model = opening.get()) {
+        Supplier<Model<GraphDetector>> opening =
+                () -> Architectures.open(runtime, name, ModelCard.Kind.DETECTOR, GraphDetector.class);
+        try (Model<GraphDetector> model = opening.get()) {
             DetectorCard card = model.card().detector().orElseThrow();
             return new DetectorModel(card, model.identity(), List.of(model.use()), _ -> new Cached(opening.get()));
         }
@@ -62,7 +64,7 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
     private static DetectorModel packaged(PackagedModel model, ModelRuntime runtime) {
         ModelFolder described = model.described();
         Function<Scratch, Detector> open = scratch -> new Cached(Architectures.open(
-                runtime, model.localNetwork(scratch).toString(), ModelCard.Kind.DETECTOR, Detector.class));
+                runtime, model.localNetwork(scratch).toString(), ModelCard.Kind.DETECTOR, GraphDetector.class));
         return new DetectorModel(
                 model.card().detector().orElseThrow(), described.identity(), List.of(described.use()), open);
     }
@@ -84,16 +86,18 @@ public record DetectorModel(DetectorCard card, String identity, List<ModelUse> u
 
     private static final class Cached implements Detector {
 
-        private final Model<Detector> model;
+        private final Model<GraphDetector> model;
+        private final Supplier<GraphDetector> loaded;
 
-        Cached(Model<Detector> model) {
+        Cached(Model<GraphDetector> model) {
             this.model = model;
+            loaded = Suppliers.memoize(() -> model.run("loading", detector -> detector));
         }
 
         @Override
         public List<List<FrameObject>> detectAll(List<RgbImage> images) {
             String inputs = images.size() == 1 ? "an image" : images.size() + " images";
-            return model.run(inputs, detector -> detector.detectAll(images));
+            return loaded.get().detectAll(images, batch -> model.run(inputs, detector -> detector.outputs(batch)));
         }
 
         @Override

@@ -61,7 +61,8 @@ public final class ClickTracker implements AutoCloseable {
         this.width = width;
         this.height = height;
         model = SamSegmenter.open(runtime, name);
-        segmenter = new SamSegmenter(model, SamQuality.FAST, Sam::side, frames, KEPT_BYTES, () -> {});
+        segmenter = new SamSegmenter(
+                model, SamQuality.FAST, Sam::side, SamSegmenter.oneAtATime(frames), KEPT_BYTES, () -> {});
         choice = new ClickChoice(segmenter, width, height);
     }
 

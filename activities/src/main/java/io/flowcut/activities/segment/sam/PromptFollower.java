@@ -80,7 +80,8 @@ public final class PromptFollower implements AutoCloseable {
             Runnable alive) {
         this.quality = quality;
         model = SamSegmenter.open(runtime, name);
-        segmenter = new SamSegmenter(model, quality, quality::cropSide, frames, KEPT_BYTES, alive);
+        segmenter =
+                new SamSegmenter(model, quality, quality::cropSide, SamSegmenter.oneAtATime(frames), KEPT_BYTES, alive);
         clicks = new ClickChoice(segmenter, width, height);
     }
 

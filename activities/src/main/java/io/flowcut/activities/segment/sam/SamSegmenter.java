@@ -60,7 +60,7 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
     /**
      * @param model stays open
      * @param input the height and width at which it sees crops
-     * @param frames is called by one thread at a time
+     * @param frames is called by several threads at a time
      * @param bytes for the crops that are kept as SAM sees them
      * @param alive run before each question; may throw to end the work
      */
@@ -185,13 +185,19 @@ final class SamSegmenter implements Segmenter, AutoCloseable {
 
     private List<ImageEmbedding> encode(List<Crop> crops) {
         List<RgbImage> inputs = crops.stream()
-                .map(crop -> stretched(frame(crop.frame()).cut(crop.box()), side))
+                .map(crop -> stretched(frames.apply(crop.frame()).cut(crop.box()), side))
                 .toList();
         return model.run("an image", sam -> sam.see(inputs, model.card().input()));
     }
 
-    private synchronized RgbImage frame(int number) {
-        return frames.apply(number);
+    /** Makes frames that only one thread may read at a time fit for the constructor. */
+    static IntFunction<RgbImage> oneAtATime(IntFunction<RgbImage> frames) {
+        Object lock = new Object();
+        return number -> {
+            synchronized (lock) {
+                return frames.apply(number);
+            }
+        };
     }
 
     /** The answers to questions in their order, of which only those with the same shape can be asked together. */

@@ -2,6 +2,7 @@ package io.flowcut.activities.segment.sam;
 
 import com.google.common.collect.Maps;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.runtime.ComputeDevice;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.activities.objects.MasksByFrame;
@@ -26,8 +27,8 @@ public final class ShotMasks {
     /** Memory for the crops that are kept as SAM sees them, so that further objects need not encode them again. */
     private static final long CROPS_BYTES = 190L << 20;
 
-    /** All memory that a shot takes beside its images. */
-    public static final long BYTES = CROPS_BYTES + SamSegmenter.MEMORIES_BYTES + (60L << 20);
+    /** Memory for the masks of a shot, and for the images that are decoded at a time. */
+    private static final long MASKS_BYTES = 60L << 20;
 
     /** The mean number of objects in a frame up to which they are followed. */
     private static final double FEW = 4;
@@ -55,9 +56,15 @@ public final class ShotMasks {
         budget = new Budget(segmenter, shot.frames());
     }
 
+    /** The host's memory that a shot takes beside its images. A GPU holds the crops and the memories itself. */
+    public static long bytes(ComputeDevice device) {
+        return MASKS_BYTES + (device.isGpu() ? 0 : CROPS_BYTES + SamSegmenter.MEMORIES_BYTES);
+    }
+
     /**
      * No pixel is in two of the tracks.
      *
+     * @param images is called by several threads at a time
      * @param alive run before each question; may throw to end the work
      */
     public static List<RefinedTrack> of(
