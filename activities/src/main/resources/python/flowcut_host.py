@@ -1,7 +1,8 @@
 """Runs a detector in Python for FlowCut, which starts this file and talks to it through standard input and output.
 
 Each request and each answer is one line of JSON. The first request names the model. Each later one says where a batch
-of images is in the memory that both processes share. It needs only NumPy, and runs on Python 3.9 or newer.
+of images is in the memory that both processes share, or begins a window for a model that tracks. Such a model asks for
+the window's images, and reports each result by itself. It needs only NumPy, and runs on Python 3.9 or newer.
 """
 
 from __future__ import annotations
@@ -23,10 +24,11 @@ import shutil
 import signal
 import sys
 import sysconfig
+import threading
 import traceback
 import types
 import weakref
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, BinaryIO, NoReturn
 
@@ -167,7 +169,8 @@ class Detector(Model):
         self.classes: list[str] = []
         self.device = "cpu"
         self.outside = OutsideFiles(self.folder)
-        self.function: Callable[[list[NDArray[Any]]], Any] | None = None
+        self.tracks = False
+        self.function: Callable[[Any], Any] | None = None
 
     def load(self, device: str, may_use_cpu: bool, words: list[str]) -> dict[str, Any]:
         # It is imported here, so that its absence is reported like that of any other package.
@@ -186,9 +189,11 @@ class Detector(Model):
         declared = getattr(module, "CLASSES", None)
         if declared is not None and not is_list_of_names(declared):
             raise ContractError(f"CLASSES must be a list of names, but is {declared!r:.80}")
-        load = getattr(module, "load", None)
+        self.tracks = hasattr(module, "load_tracker")
+        name = "load_tracker" if self.tracks else "load"
+        load = getattr(module, name, None)
         if not callable(load):
-            raise ContractError("it has no function load(device, classes)")
+            raise ContractError("it has no function load(device, classes) or load_tracker(device, classes)")
         self.classes = list(declared or words)
         if not self.classes:
             raise ContractError("it has no CLASSES, so --classes must give the text prompts")
@@ -204,7 +209,7 @@ class Detector(Model):
             device = "cpu"
             self.function = load(device, list(self.classes))
         if not callable(self.function):
-            raise ContractError(f"load must return a function, but returns {type(self.function).__name__}")
+            raise ContractError(f"{name} must return a function, but returns {type(self.function).__name__}")
         self.blame(self.function)
         self.device = device
         return {
@@ -213,10 +218,16 @@ class Detector(Model):
             "packages": self.packages(),
             "device": device,
             "place": self.place,
+            "tracks": self.tracks,
         }
 
     def detect(self, images: list[NDArray[Any]]) -> dict[str, Any]:
         assert self.function is not None
+        batch = Batch(images[0].shape[:2], self.classes, self.floor, self.tracks)
+        if self.tracks:
+            # Images that do not follow each other are windows of one frame.
+            encoded = [result for image in images for result in self.follow(iter([image]), 1, batch)]
+            return {"results": encoded, **self.report(batch)}
         results = self.function(list(images))
         if isinstance(results, types.GeneratorType):
             results = list(results)
@@ -224,9 +235,30 @@ class Detector(Model):
             raise ContractError(f"the function must return a list of results, but returns {type(results).__name__}")
         if len(results) != len(images):
             raise ContractError(f"the function returns {len(results)} results for {len(images)} images")
-        batch = Batch(images[0].shape[:2], self.classes, self.floor)
-        batch.take(results)
-        return {**batch.encode(), "files": self.outside.inputs(), "memory": self.memory()}
+        return {"results": batch.encode(results), **self.report(batch)}
+
+    def track(self, window: dict[str, int], connection: Connection) -> dict[str, Any]:
+        batch = Batch((window["height"], window["width"]), self.classes, self.floor, self.tracks)
+        with contextlib.closing(connection.frames(window["window"])) as frames:
+            for result in self.follow(frames, window["window"], batch):
+                connection.send({"result": result})
+        return self.report(batch)
+
+    def follow(self, frames: Iterator[NDArray[Any]], count: int, batch: Batch) -> Iterator[dict[str, Any]]:
+        assert self.function is not None
+        results = self.function(frames)
+        if not isinstance(results, Iterable) or isinstance(results, Mapping):
+            raise ContractError(f"the function must yield a result for each frame, but returns {type(results).__name__}")
+        given = 0
+        for result in results:
+            if (given := given + 1) > count:
+                raise ContractError(f"the function yields more results than its {count} frames")
+            yield from batch.encode([result])
+        if given < count:
+            raise ContractError(f"the function yields {given} results for {count} frames")
+
+    def report(self, batch: Batch) -> dict[str, Any]:
+        return {"warnings": sorted(batch.warnings), "files": self.outside.inputs(), "memory": self.memory()}
 
     def memory(self) -> dict[str, int] | None:
         """The bytes that a further process would need, and those that are free on the GPU. Only PyTorch tells them."""
@@ -240,12 +272,30 @@ class Detector(Model):
         }
 
 
-class SharedFrames:
-    """Images in the memory that FlowCut writes them to. It reuses a place only when no array refers to it any more."""
+class Connection:
+    """The pipes to FlowCut, and the memory that it writes images to. It reuses a place when no array refers to it."""
 
     def __init__(self) -> None:
+        self.requests, self.answers = open_pipes()
         self.memory: mmap.mmap | bytes = b""
         self.released: list[int] = []
+        # A model that tracks may ask for frames in one thread while it yields results in another.
+        self.lock = threading.Lock()
+
+    def send(self, answer: dict[str, Any]) -> None:
+        sys.stdout.flush()
+        with self.lock:
+            released = [self.released.pop() for _ in range(len(self.released))]
+            self.answers.write(json.dumps({**answer, "released": released}).encode() + b"\n")
+            self.answers.flush()
+
+    def frames(self, count: int) -> Generator[NDArray[Any], None, None]:
+        while count:
+            self.send({"more": True})
+            images = self.images(json.loads(self.requests.readline()))
+            count -= len(images)
+            while images:
+                yield images.pop(0)
 
     def images(self, request: dict[str, Any]) -> list[NDArray[Any]]:
         import numpy as np
@@ -260,9 +310,6 @@ class SharedFrames:
             weakref.finalize(pixels, self.released.append, offset)
             images.append(pixels.reshape(height, width, 3))
         return images
-
-    def take_released(self) -> list[int]:
-        return [self.released.pop() for _ in range(len(self.released))]
 
 
 @contextlib.contextmanager
@@ -333,12 +380,6 @@ def attempt(model: Model, work: Callable[..., dict[str, Any]], *arguments: objec
         return {"error": model.describe(error), "image": error.image if isinstance(error, ContractError) else None}
 
 
-def send(answers: BinaryIO, answer: dict[str, Any]) -> None:
-    sys.stdout.flush()
-    answers.write(json.dumps(answer).encode() + b"\n")
-    answers.flush()
-
-
 def open_pipes() -> tuple[BinaryIO, BinaryIO]:
     """The requests and the answers."""
     # From here on, whatever the model or its native libraries print goes to standard error, and they read nothing.
@@ -357,14 +398,16 @@ def open_pipes() -> tuple[BinaryIO, BinaryIO]:
 
 
 def serve() -> None:
-    requests, answers = open_pipes()
-    first = json.loads(requests.readline())
+    connection = Connection()
+    first = json.loads(connection.requests.readline())
     model = Detector(first)
-    send(answers, attempt(model, model.load, first["device"], first["mayUseCpu"], first["words"]))
-    frames = SharedFrames()
-    for line in requests:
-        answer = attempt(model, model.detect, frames.images(json.loads(line)))
-        send(answers, {**answer, "released": frames.take_released()})
+    connection.send(attempt(model, model.load, first["device"], first["mayUseCpu"], first["words"]))
+    for line in connection.requests:
+        request = json.loads(line)
+        if "window" in request:
+            connection.send(attempt(model, model.track, request, connection))
+        else:
+            connection.send(attempt(model, model.detect, connection.images(request)))
 
 
 def end_orphans() -> None:

@@ -34,29 +34,32 @@ class ContractError(Exception):
 class Batch:
     """The results for some images of one size. A model may reuse its arrays, so they are read before its next call."""
 
-    def __init__(self, size: tuple[int, ...], classes: list[str], floor: float) -> None:
+    def __init__(self, size: tuple[int, ...], classes: list[str], floor: float, tracks: bool = False) -> None:
         self.size = size
         self.classes = classes
         self.floor = floor
+        self.tracks = tracks
         # These hold no values of a result, so that FlowCut can show each of them once.
         self.warnings: set[str] = set()
-        self.results: list[dict[str, Any]] = []
+        self.taken = 0
         self.reducer = MaskReducer()
         # The object of each mask that the reducer has got.
         self.masked: list[dict[str, Any]] = []
 
-    def take(self, results: Sequence[object]) -> None:
+    def encode(self, results: Sequence[object]) -> list[dict[str, Any]]:
+        """Takes the next results."""
+        encoded = []
         for result in results:
             try:
-                self.results.append(self.take_result(result))
+                encoded.append(self.take_result(result))
             except ContractError as error:
-                error.image = len(self.results)
+                error.image = self.taken
                 raise
-
-    def encode(self) -> dict[str, Any]:
+            self.taken += 1
         for index, edges in enumerate(self.reducer.finish()):
             self.masked[index]["edges"] = base64.b64encode(edges.tobytes()).decode()
-        return {"results": self.results, "warnings": sorted(self.warnings)}
+        self.reducer, self.masked = MaskReducer(), []
+        return encoded
 
     def take_result(self, result: object) -> dict[str, Any]:
         """Keeps the objects whose confidence reaches the floor."""
@@ -67,17 +70,25 @@ class Batch:
         if masks is not None and not (hasattr(masks, "__len__") and len(masks) == len(boxes)):
             raise ContractError(f"mask must have the shape {(len(boxes), *self.size)}, with one mask for each box")
         names = class_names(result, len(boxes))
-        self.warnings.update(f"FlowCut ignores the field {name} of its results" for name in ignored_fields(result))
+        identities = tracker_ids(result, len(boxes)) if self.tracks else None
+        if identities and masks is None:
+            raise ContractError("a model that tracks must give masks; for boxes, define load instead of load_tracker")
+        for name in set(ignored_fields(result)) - ({"tracker_id"} if self.tracks else set()):
+            hint = "; define load_tracker to use it" if name == "tracker_id" else ""
+            self.warnings.add(f"FlowCut ignores the field {name} of its results{hint}")
         objects: dict[int, dict[str, Any]] = {}
         for index, box in enumerate(boxes):
             score = scores[index]
             check_confidence(score)
-            if score < self.floor:
+            # A model that tracks decides itself which weak masks belong to an object.
+            if identities[index] < 0 if identities else score < self.floor:
                 continue
             try:
                 class_id = self.check_class(ids[index], names[index])
                 self.check_box(box, score, has_mask=masks is not None)
                 objects[index] = {"box": box, "score": score, "classId": class_id}
+                if identities:
+                    objects[index]["trackerId"] = identities[index]
             except ContractError as error:
                 self.tolerate(error, score)
         if masks is not None:
@@ -166,6 +177,17 @@ def check_confidence(score: float) -> None:
 def is_in_fractions(box: list[float]) -> bool:
     left, top, right, bottom = box
     return left < right < 1.5 and top < bottom < 1.5 and min(left, top) > -0.5
+
+
+def tracker_ids(result: object, count: int) -> list[int]:
+    """Trackers give -1 to a detection that is no track yet."""
+    values = numbers(result, "tracker_id", (count,)).tolist() if count else []
+    if not all(value.is_integer() and abs(value) < 2**31 for value in values):
+        raise ContractError(f"tracker_id must be whole numbers below 2**31, but is {values!s:.80}")
+    tracked = [value for value in values if value >= 0]
+    if len(set(tracked)) < len(tracked):
+        raise ContractError("tracker_id has one number twice; are the objects of each class numbered separately?")
+    return [int(value) for value in values]
 
 
 def class_names(result: object, count: int) -> list[str]:

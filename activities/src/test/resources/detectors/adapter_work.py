@@ -42,8 +42,8 @@ def adapter(name, folder):
 
 def assert_accepted(results):
     batch = Batch((96, 160), WORDS, 0.05)
-    batch.take(results)
-    assert not batch.encode()["warnings"], batch.warnings
+    batch.encode(results)
+    assert not batch.warnings, batch.warnings
 
 
 def spy(owner, name):
@@ -120,8 +120,8 @@ def the_adapters_of_transformers_prepare_images_on_their_device():
 def edges_of(masks):
     count = len(masks)
     batch = Batch(tuple(masks[0].shape[-2:]), WORDS, 0.05)
-    batch.take([{"xyxy": [[0, 0, 9, 9]] * count, "confidence": [1] * count, "class_id": [0] * count, "mask": masks}] * 3)
-    return [found["edges"] for result in batch.encode()["results"] for found in result["objects"]]
+    result = {"xyxy": [[0, 0, 9, 9]] * count, "confidence": [1] * count, "class_id": [0] * count, "mask": masks}
+    return [found["edges"] for encoded in batch.encode([result] * 3) for found in encoded["objects"]]
 
 
 def tensors_of_any_kind_give_the_edges_of_arrays():

@@ -43,7 +43,7 @@ public record VideoKeys(
 
     /** Whether a detector stores the colours of each frame under {@link #tokens}, which it does in a plan without flow. */
     public boolean hasColoursOfDetector() {
-        return !hasFlow() && config.detector().named();
+        return !hasFlow() && config.detector().named() && !config.detector().tracks();
     }
 
     public StepKey flow(FrameRange chunk) {
@@ -90,7 +90,7 @@ public record VideoKeys(
 
     /** The frames that one activity of a stage by parts works on, in order. */
     public List<FrameRange> parts() {
-        return cut(config.chunk().parts(video.frames()));
+        return cut(config.method().parts(video.frames()));
     }
 
     private List<FrameRange> cut(ChunkConfig into) {

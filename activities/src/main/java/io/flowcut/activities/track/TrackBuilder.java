@@ -271,7 +271,7 @@ public final class TrackBuilder {
 
     private boolean isConfident(Tracklet tracklet) {
         return switch (rules.input()) {
-            case KEY_FRAMES, DETECTED_MASKS, DETECTED_BOXES, PROPAGATED, SMALL_OBJECTS, INDIVIDUALS ->
+            case KEY_FRAMES, DETECTED_MASKS, DETECTED_BOXES, TRACKED, PROPAGATED, SMALL_OBJECTS, INDIVIDUALS ->
                 tracklet.bestMaskScore() >= rules.confident();
             case EVERY_FRAME -> !rules.detections() || tracklet.bestMaskScore() >= rules.confident();
             case PROMPTS, BLOBS -> true;

@@ -68,6 +68,8 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count,
         DETECTED_MASKS,
         /** The masks that SAM has made of a detector's boxes. Those of one class are made disjoint. */
         DETECTED_BOXES,
+        /** The masks of a model that has given them their identities, window by window. They need no tracker, only {@link WindowJoining}. */
+        TRACKED,
         /** A trained model's masks in every frame. Those between its key frames come from these, and share their mistakes. */
         PROPAGATED,
         /** Key frames of objects that the flow has missed or merged, so that their own velocity counts too. */
@@ -87,6 +89,10 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count,
     /** @param masks whether the detector gives masks, and not only boxes */
     public static TrackingRules ofDetector(boolean masks, double minScore) {
         return of(masks ? Input.DETECTED_MASKS : Input.DETECTED_BOXES).keepingDetections(minScore);
+    }
+
+    public static TrackingRules ofTracker(double minScore) {
+        return of(Input.TRACKED).keepingDetections(minScore);
     }
 
     /** The confidence that a quality score stands for, on a scale on which a detector's minimum score is one half. */
@@ -196,7 +202,7 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count,
         return switch (input) {
             case PROMPTS -> 1;
             case SMALL_OBJECTS -> 2 * config.maxGap();
-            case EVERY_FRAME, KEY_FRAMES, DETECTED_MASKS, DETECTED_BOXES, PROPAGATED, INDIVIDUALS, BLOBS ->
+            case EVERY_FRAME, KEY_FRAMES, DETECTED_MASKS, DETECTED_BOXES, TRACKED, PROPAGATED, INDIVIDUALS, BLOBS ->
                 maxGap(config);
         };
     }

@@ -83,6 +83,9 @@ public record VideoMatching(ArtifactStore store) {
                 () -> new VideoMotion(sources.coarseFlow().isEmpty() ? null : records(sources.coarseFlow()));
         return stored(video, key, () -> {
             View view = View.of(video, store);
+            if (rules.input() == TrackingRules.Input.TRACKED) {
+                return joinWindows(video, view, sources, shots, config, rules, progress);
+            }
             ObjectCount count = ObjectCount.of(rules.count(), video.view(), store);
             IntToDoubleFunction seconds = rules.detections() ? VideoIndex.seconds(video.view(), store) : frame -> 0;
             boolean counted = rules.count() > 0;
@@ -100,6 +103,28 @@ public record VideoMatching(ArtifactStore store) {
                 return commit(kept(sources, progress), tracks, segments, tracking.detections());
             }
         });
+    }
+
+    private StoredResult joinWindows(
+            VideoInfo video,
+            View view,
+            Sources sources,
+            List<Integer> shots,
+            MatchingConfig config,
+            TrackingRules rules,
+            StepProgress progress) {
+        try (MaskSpill spill = MaskSpill.beside(store, progress);
+                JsonLines segments = new JsonLines(store)) {
+            DetectionTally tally = new DetectionTally();
+            List<Track> tracks = new WindowJoining(view, rules, spill, tally).process(sources.masks(), store, progress);
+            MatchingConfig limits = rules.limits(config);
+            List<Track> kept = TrackBuilder.ranked(tracks.stream()
+                    .filter(track ->
+                            track.masks().size() >= limits.minTrackFrames() && track.score() >= limits.minTrackScore())
+                    .toList());
+            pair(VideoTracks.of(video, kept), view, shots, config, segments, progress);
+            return commit(kept(sources, progress), kept, segments, Optional.of(tally.counts()));
+        }
     }
 
     public static StepKey key(

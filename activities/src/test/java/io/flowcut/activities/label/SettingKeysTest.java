@@ -153,7 +153,7 @@ class SettingKeysTest {
     }
 
     private static PipelineConfig withPythonModel(PipelineConfig config) {
-        PythonModel python = new PythonModel(List.of("cat"), true, true, 0.5, "Python 3.11.7", "", "");
+        PythonModel python = new PythonModel(List.of("cat"), true, true, 0.5, "Python 3.11.7", "", "", false);
         DetectorConfig detector = new DetectorConfig("model.py", 0, 5, 1, false, "0".repeat(64), Optional.of(python));
         return Settings.with(config, Map.of("detector", detector));
     }

@@ -58,7 +58,7 @@ record JobUsage(double requests, double activities, double events) {
     static JobUsage ofVideo(VideoPlan plan, PipelineConfig config, int frames, int distinct) {
         boolean lengthened = plan.hasLongChunks();
         int chunks = (lengthened ? config.chunk().lengthened(distinct) : config.chunk()).chunks(distinct);
-        int parts = config.chunk().parts(distinct).chunks(distinct);
+        int parts = config.method().parts(distinct).chunks(distinct);
         int windows = config.method().windows(distinct).chunks(distinct);
         long further = plan.stages(Scope.VIDEO).stream()
                 .filter(stage -> OF_EVERY_VIDEO.stream().noneMatch(stage::is))

@@ -217,7 +217,8 @@ public final class PythonPinning {
                 card.minScore(),
                 card.packages().orElse(""),
                 weights.isEmpty() ? revision(model.sha256().orElseThrow()) : "",
-                weights);
+                weights,
+                card.tracks());
         DetectorConfig bound =
                 Settings.with(detector, Map.of("sha256", model.sha256().orElseThrow(), "python", Optional.of(python)));
         return config.with(Settings.with(config.pipeline(), Map.of("detector", bound)));

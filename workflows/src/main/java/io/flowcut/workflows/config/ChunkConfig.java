@@ -10,7 +10,7 @@ public record ChunkConfig(
         @Setting(
                 value = "frames per chunk, the unit of work on one host; a lost host's unfinished chunks are"
                         + " computed again. At the default value, a detector that returns masks uses up"
-                        + " to 960 frames, with checkpoints",
+                        + " to 960 frames, with checkpoints, and a model that tracks gets windows of up to 240",
                 min = 1,
                 max = 1000)
         int frames,
@@ -41,7 +41,7 @@ public record ChunkConfig(
 
     private static final int LONGEST_CHUNK = 960;
 
-    /** How a video is cut into parts of about equal length, for work that is fast and gains from seeing many frames. No setting changes them. */
+    /** How a video is cut into parts of about equal length, for work that is fast and gains from seeing many frames. */
     public ChunkConfig parts(int videoFrames) {
         int parts = (videoFrames + LONGEST_PART - 1) / LONGEST_PART;
         return new ChunkConfig((videoFrames + parts - 1) / parts, parallelism, heartbeatTimeout, maxPreemptions);

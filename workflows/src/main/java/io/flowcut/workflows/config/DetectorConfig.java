@@ -79,6 +79,11 @@ public record DetectorConfig(
         return named() && withRateFor(python.filter(PythonModel::masks).isPresent()).rate == 0;
     }
 
+    /** Whether the model tracks by itself. */
+    public boolean tracks() {
+        return python.filter(PythonModel::tracks).isPresent();
+    }
+
     /** Whether a detector finds the objects. */
     public boolean named() {
         return !model.isEmpty();

@@ -14,6 +14,7 @@ import java.util.List;
  * @param packages the versions of Python and of the model's packages where it was tested
  * @param revision changes with the weights and the code that the model reads from outside its own files; empty until they first change
  * @param weights for a model that a trainer made, the digest of the weights in the folder that {@code detector.model} names; else empty
+ * @param tracks whether it gives identities too, and has to see the frames of a shot in order
  */
 public record PythonModel(
         List<String> classes,
@@ -22,7 +23,8 @@ public record PythonModel(
         double minScore,
         String packages,
         @Added String revision,
-        @Added String weights)
+        @Added String weights,
+        @Added boolean tracks)
         implements Strict {
     public PythonModel {
         classes = List.copyOf(classes);

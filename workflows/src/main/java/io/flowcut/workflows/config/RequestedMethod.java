@@ -111,7 +111,9 @@ public record RequestedMethod(PipelineConfig config) {
 
     /** Whether a detector alone labels every frame. It needs no survey of repeats, bars and overlays, which would decode the video once more. */
     public boolean takesFramesAsTheyAre() {
-        return config.detector().seesEveryFrame() && proposers().equals(Set.of(Proposer.DETECTOR));
+        return config.detector().seesEveryFrame()
+                && !config.detector().tracks()
+                && proposers().equals(Set.of(Proposer.DETECTOR));
     }
 
     /** Whether background subtraction takes the shots that it suits from the default method. An ablation is about the latter alone. */
@@ -140,6 +142,14 @@ public record RequestedMethod(PipelineConfig config) {
     /** Whether SAM refines the tracks of FlowCut's own methods, in windows of frames. Detections get their masks frame by frame. */
     public boolean samTracks() {
         return config.outline().byNetwork() && hasOwnMethod();
+    }
+
+    /** How a video is divided for the stages that work on parts. The windows of a model that tracks have the length of a chunk, if the user has set that. */
+    public ChunkConfig parts(int frames) {
+        ChunkConfig chunk = config.chunk();
+        return config.detector().tracks() && chunk.frames() != ChunkConfig.DEFAULT.frames()
+                ? chunk
+                : chunk.parts(frames);
     }
 
     /** How a video is divided for the step that makes its masks. */

@@ -176,7 +176,7 @@ final class VideoLabelling {
         List<Stage> stages = state.plan().stages(Scope.PART);
         ChunkPass.Work onHost =
                 (part, done) -> new HostSteps(part, workflow, done).process(stages, /* checkpoints= */ false);
-        return pass(state, Scope.PART, state.config().chunk()::parts, onHost).afterParts();
+        return pass(state, Scope.PART, state.config().method()::parts, onHost).afterParts();
     }
 
     private VideoCheckpoint findTracks(VideoCheckpoint state) {

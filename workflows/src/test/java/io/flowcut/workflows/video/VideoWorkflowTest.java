@@ -421,7 +421,7 @@ class VideoWorkflowTest {
 
     @Test
     void aModelThatShowsItsMasksAfterThePlanDetectsOnceMore(TestWorkflowEnvironment environment) {
-        PythonModel python = new PythonModel(List.of("car"), false, /* masks= */ false, 0.5, "", "", "");
+        PythonModel python = new PythonModel(List.of("car"), false, /* masks= */ false, 0.5, "", "", "", false);
         DetectorConfig detector = new DetectorConfig("mine", 0, -1, 1, false, "", Optional.of(python));
         VideoRequest usual = withoutNetwork(1000, 1);
         PipelineConfig config = Settings.with(usual.config(), Map.of("detector", detector));

@@ -6,6 +6,8 @@ import io.flowcut.activities.models.runtime.Network;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.workflows.video.ModelUse;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 
 /** A network that finds the objects of an image. Thread-safe. */
 public interface Detector extends AutoCloseable {
@@ -18,6 +20,16 @@ public interface Detector extends AutoCloseable {
      * Only its box is known unless the network gives masks.
      */
     List<List<FrameObject>> detectAll(List<RgbImage> images);
+
+    /**
+     * The objects of consecutive frames with their masks and identities, from a model that tracks by itself.
+     *
+     * @param frames gives the frame of an index
+     * @param finished is told how many frames have their result, and also now and then while the model is busy with another video
+     */
+    default List<List<FrameObject>> track(IntFunction<RgbImage> frames, int count, IntConsumer finished) {
+        throw new UnsupportedOperationException("this model sees single frames");
+    }
 
     /** How many images {@link #detectAll} best gets. */
     default BatchSize batch() {

@@ -1,6 +1,10 @@
 package io.flowcut.activities.models.python;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterators;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.image.RgbImage;
@@ -14,12 +18,16 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +35,9 @@ import org.slf4j.LoggerFactory;
 /** One copy of a model in Python. It is loaded at its first use, and again after a crash. It works on one batch at a time, and receives the next one meanwhile. Thread-safe. */
 final class ModelInstance implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ModelInstance.class);
+
+    /** The frames that a model which tracks gets when it asks for more. The next ones are decoded while it works. */
+    private static final int FRAMES_AT_A_TIME = 4;
 
     private final Interpreter python;
     private final PythonSource source;
@@ -103,6 +114,59 @@ final class ModelInstance implements AutoCloseable {
             answer = exchange(images, doing);
         } while (answer.isEmpty());
         return answer.get();
+    }
+
+    /**
+     * The answer of a model that tracks to a window, in the form of one batch. No other frames reach the model in between. The arguments are those
+     * of {@link Detector#track}.
+     */
+    JsonNode track(IntFunction<RgbImage> frames, int count, IntConsumer finished) {
+        while (!Uninterruptibles.tryLockUninterruptibly(sending, Duration.ofSeconds(1))) {
+            finished.accept(0);
+        }
+        receiving.lock();
+        try {
+            ModelProcess known = alive();
+            ModelProcess running = known == null ? load() : known;
+            JsonNode answer;
+            try {
+                answer = converse(running, frames, count, finished);
+            } catch (RuntimeException | Error e) {
+                // The model is in the middle of the window.
+                unload();
+                throw e;
+            }
+            return checked(answer, /* images= */ 1, /* fresh= */ true, "while tracking")
+                    .orElseThrow();
+        } finally {
+            receiving.unlock();
+            sending.unlock();
+        }
+    }
+
+    /** The model asks for frames whenever it has used up the last ones, and reports each result at once. So the timeout holds for each frame. */
+    private static JsonNode converse(
+            ModelProcess running, IntFunction<RgbImage> frames, int count, IntConsumer finished) {
+        Iterator<List<RgbImage>> batches =
+                Iterators.partition(IntStream.range(0, count).mapToObj(frames).iterator(), FRAMES_AT_A_TIME);
+        List<RgbImage> next = batches.next();
+        running.send(Map.of(
+                "window", count,
+                "height", next.getFirst().height(),
+                "width", next.getFirst().width()));
+        ArrayNode results = Json.COMPACT.createArrayNode();
+        while (true) {
+            JsonNode message = running.receive("while tracking");
+            if (message.has("more")) {
+                running.send(next);
+                next = batches.hasNext() ? batches.next() : List.of();
+            } else if (message.has("result")) {
+                results.add(message.get("result"));
+            } else {
+                return ((ObjectNode) message).set("results", results);
+            }
+            finished.accept(results.size());
+        }
     }
 
     /** Empty if the batch has to be sent again. */

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,12 +70,16 @@ final class ModelInstances implements AutoCloseable {
         return first;
     }
 
-    /** As {@link ModelInstance#run}, in the process that has the fewest batches. */
-    JsonNode run(List<RgbImage> images, String doing) {
+    /**
+     * Asks the process that has the fewest batches.
+     *
+     * @param sample an image on which a further process is tried
+     */
+    JsonNode run(RgbImage sample, Function<ModelInstance, JsonNode> question) {
         ModelInstance instance = take();
         try {
-            JsonNode answer = instance.run(images, doing);
-            growIfWorthIt(answer.path("memory"), images.getFirst());
+            JsonNode answer = question.apply(instance);
+            growIfWorthIt(answer.path("memory"), sample);
             return answer;
         } catch (FlowCutException e) {
             if (e.type() == ErrorType.OUT_OF_MEMORY || e.type() == ErrorType.MODEL_CRASHED) {

@@ -1,5 +1,6 @@
 package io.flowcut.activities.models.python;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.io.Resources;
 import io.flowcut.activities.base.storage.Json;
@@ -179,8 +180,9 @@ final class ModelProcess implements AutoCloseable {
     JsonNode receiveWithoutTimeout(String doing) {
         try {
             awaitGreeting();
-            JsonNode answer = Json.COMPACT.readTree(nextLine());
+            ObjectNode answer = Json.COMPACT.readValue(nextLine(), ObjectNode.class);
             answer.path("released").forEach(offset -> frames.release(offset.asLong()));
+            answer.remove("released");
             return answer;
         } catch (IOException e) {
             close();

@@ -6,6 +6,7 @@ import io.flowcut.activities.models.detector.FaultyResult;
 import io.flowcut.activities.models.python.PythonDetector.Loaded;
 import io.flowcut.activities.models.store.DetectorCard;
 import io.flowcut.activities.objects.FrameObject;
+import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
 import java.nio.ByteBuffer;
@@ -72,8 +73,11 @@ final class ModelResults {
         for (JsonNode found : result.path("objects")) {
             String name = model.classes().get(found.path("classId").asInt());
             Optional<FrameObject> object = result.path("masks").asBoolean() ? mask(found, image) : box(found);
+            Identity identity = found.has("trackerId")
+                    ? new Identity(0, found.path("trackerId").asInt(), /* whole= */ true)
+                    : null;
             object.filter(any -> !name.equals(DetectorCard.UNUSED))
-                    .ifPresent(one -> objects.add(one.with(null, name, null)));
+                    .ifPresent(one -> objects.add(one.with(identity, name, null)));
         }
         objects.sort(Comparator.comparingDouble(object -> -object.score()));
         return objects;

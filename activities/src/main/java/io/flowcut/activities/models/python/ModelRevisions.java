@@ -102,6 +102,11 @@ public final class ModelRevisions {
         }
     }
 
+    /** False once this process knows that the revision has a sample with objects. */
+    public synchronized boolean wantsSample(PythonDetector model, String revision) {
+        return lacksObjects.getOrDefault(model.digest() + revision, true);
+    }
+
     /** Keeps a sample of a batch, unless the revision has one. A sample without objects shows little, so it is replaced by the first one that has some. */
     public synchronized void keepSample(
             PythonDetector model, String revision, List<RgbImage> images, List<List<FrameObject>> results) {

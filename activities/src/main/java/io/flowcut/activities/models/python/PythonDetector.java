@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +43,10 @@ public final class PythonDetector implements Detector {
      * @param packages the versions of Python and of the packages that it imports
      * @param device the one that it was loaded on
      * @param place the file and line that a wrong result is blamed on
+     * @param tracks whether it has load_tracker
      */
-    public record Loaded(List<String> classes, boolean takesWords, String packages, String device, String place) {}
+    public record Loaded(
+            List<String> classes, boolean takesWords, String packages, String device, String place, boolean tracks) {}
 
     /** What a result shows of a model. One without objects and without masks shows nothing. */
     public enum Gives {
@@ -125,7 +129,7 @@ public final class PythonDetector implements Detector {
     /** What its result for an image shows. */
     public Gives test(RgbImage image) {
         JsonNode result = run(List.of(image), "on a test image").path(0);
-        if (result.path("masks").asBoolean()) {
+        if (result.path("masks").asBoolean() || loaded().orElseThrow().tracks()) {
             return Gives.MASKS;
         }
         return result.path("objects").isEmpty() ? Gives.UNKNOWN : Gives.BOXES;
@@ -140,8 +144,19 @@ public final class PythonDetector implements Detector {
         return new ModelResults(loaded().orElseThrow(), images.getFirst().size()).process(results, this::warn);
     }
 
+    @Override
+    public List<List<FrameObject>> track(IntFunction<RgbImage> frames, int count, IntConsumer finished) {
+        RgbImage first = frames.apply(0);
+        IntFunction<RgbImage> all = index -> index == 0 ? first : frames.apply(index);
+        JsonNode results = results(instances.run(first, instance -> instance.track(all, count, finished)));
+        return new ModelResults(loaded().orElseThrow(), first.size()).process(results, this::warn);
+    }
+
     private JsonNode run(List<RgbImage> images, String doing) {
-        JsonNode answer = instances.run(images, doing);
+        return results(instances.run(images.getFirst(), instance -> instance.run(images, doing)));
+    }
+
+    private JsonNode results(JsonNode answer) {
         answer.path("warnings").forEach(warning -> warn(warning.asText()));
         outsideFiles = answer.path("files").valueStream().map(JsonNode::asText).toList();
         return answer.path("results");

@@ -27,13 +27,14 @@ public record TestedModel(PythonSource source, String digest, Loaded loaded, Giv
     /** Where it is not known what the model gives, SAM is kept ready for boxes. Masks are used all the same if they come. */
     public DetectorCard card(double minScore) {
         List<String> classes = loaded.takesWords() ? List.of() : loaded.classes();
-        return DetectorCard.inPython(classes, gives == Gives.MASKS, minScore, loaded.packages());
+        return DetectorCard.inPython(classes, gives == Gives.MASKS, minScore, loaded.packages())
+                .tracking(loaded.tracks());
     }
 
     /** One line without the model's name. */
     public String describe() {
         String objects = switch (gives) {
-            case MASKS -> "masks";
+            case MASKS -> loaded.tracks() ? "tracks" : "masks";
             case BOXES -> "boxes";
             case UNKNOWN -> "boxes, as far as a test image shows,";
         };

@@ -2,6 +2,7 @@ package io.flowcut.activities.models.store;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
@@ -14,13 +15,15 @@ import java.util.Optional;
  * @param minScore the score from which a detection is probably right and may begin a track
  * @param side pixels that a side of an image is resized to where the network takes any size: the long side for YOLO, else the short one
  * @param packages for a detector in Python, the versions of Python and of its packages when it was tested. Such a one has no classes if it takes words
+ * @param tracks whether it is a model in Python that tracks by itself
  */
 public record DetectorCard(
         @JsonProperty(required = true) List<String> classes,
         boolean masks,
         @JsonProperty(required = true) double minScore,
         @JsonProperty(required = true) int side,
-        Optional<String> packages) {
+        Optional<String> packages,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean tracks) {
     /** What transformers calls the gaps in COCO's category ids. */
     public static final String UNUSED = "N/A";
 
@@ -41,12 +44,16 @@ public record DetectorCard(
     }
 
     public DetectorCard(List<String> classes, boolean masks, double minScore, int side) {
-        this(classes, masks, minScore, side, Optional.empty());
+        this(classes, masks, minScore, side, Optional.empty(), /* tracks= */ false);
     }
 
     /** Such a detector resizes the images itself, so the side is not used. */
     public static DetectorCard inPython(List<String> classes, boolean masks, double minScore, String packages) {
-        return new DetectorCard(classes, masks, minScore, SMALLEST_SIDE, Optional.of(packages));
+        return new DetectorCard(classes, masks, minScore, SMALLEST_SIDE, Optional.of(packages), /* tracks= */ false);
+    }
+
+    public DetectorCard tracking(boolean tracking) {
+        return new DetectorCard(classes, masks || tracking, minScore, side, packages, tracking);
     }
 
     /** Whether it finds what a job's words describe, and has no classes of its own. */

@@ -21,6 +21,8 @@ import io.flowcut.workflows.video.ModelUse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 
 /** One step's use of a detector in Python. */
 final class PythonUse implements Detector {
@@ -74,6 +76,18 @@ final class PythonUse implements Detector {
             }
         }
         revisions.ifPresent(stored -> stored.keepSample(lease.model(), planned.revision(), images, found));
+        return found;
+    }
+
+    @Override
+    public List<List<FrameObject>> track(IntFunction<RgbImage> frames, int count, IntConsumer finished) {
+        List<List<FrameObject>> found = lease.model().track(frames, count, finished);
+        if (revisions
+                .filter(stored -> stored.wantsSample(lease.model(), planned.revision()))
+                .isPresent()) {
+            // A later check has only one frame, so the model must see it alone here too.
+            detectAll(List.of(frames.apply(count - 1)));
+        }
         return found;
     }
 

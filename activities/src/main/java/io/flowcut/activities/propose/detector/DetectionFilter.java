@@ -44,10 +44,11 @@ public record DetectionFilter(Map<String, String> classes, double minScore) {
         List<FrameObject> wanted = new ArrayList<>();
         for (FrameObject one : detections) {
             String name = classes.get(Objects.requireNonNull(one.category()));
-            if (name != null && one.score() >= weakest) {
+            // A model that tracks has decided itself which weak masks belong to an object.
+            if (name != null && (one.score() >= weakest || one.identity() != null)) {
                 double score = Scores.unchecked(one.score());
-                wanted.add(
-                        new FrameObject(one.mask(), one.boxOnly(), score, one.colours(), null, name, one.embedding()));
+                wanted.add(new FrameObject(
+                        one.mask(), one.boxOnly(), score, one.colours(), one.identity(), name, one.embedding()));
             }
         }
         BiPredicate<FrameObject, FrameObject> repeats = (better, one) -> one.boxOnly()

@@ -79,7 +79,8 @@ public record DetectorFactory() implements Proposer.Factory {
 
     @Override
     public Proposer create(PipelineConfig config, Networks networks) {
-        return DetectorProposer.of(config, networks);
+        DetectorProposer detector = DetectorProposer.of(config, networks);
+        return config.detector().tracks() ? TrackerProposer.of(detector) : detector;
     }
 
     @Override

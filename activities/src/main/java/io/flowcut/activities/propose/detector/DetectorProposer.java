@@ -82,10 +82,16 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
         Stage.Results results = (keys, chunk) -> keys.hasColoursOfDetector()
                 ? List.of(detections(keys, chunk), keys.tokens(chunk), key(keys, chunk))
                 : List.of(detections(keys, chunk), key(keys, chunk));
-        Stage stage = Stage.of(Step.DETECT, Scope.CHUNK, config, results, this::detect)
-                .using(model.uses());
-        boolean filters = config.method().filtersDetections();
-        return List.of(filters ? stage.reading(config.detector(), config.classes()) : stage.reading(config.detector()));
+        return List.of(Stage.of(Step.DETECT, Scope.CHUNK, config, results, this::detect)
+                .using(model.uses())
+                .reading(settings()));
+    }
+
+    /** The sections of the settings that its stage reads. */
+    Record[] settings() {
+        return config.method().filtersDetections()
+                ? new Record[] {config.detector(), config.classes()}
+                : new Record[] {config.detector()};
     }
 
     /** Masks in every frame overlap those of the next one, so they are linked without flow. */
@@ -128,6 +134,10 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
                 .orElseGet(() -> ClassDefinitions.Definition.all(model.card().names()));
     }
 
+    DetectionFilter filter(ArtifactStore store) {
+        return filter(wanted(store));
+    }
+
     private DetectionFilter filter(List<ClassDefinitions.Definition> wanted) {
         Optional<String> unknown = DetectorClasses.unknown(
                 wanted, model.card().names(), config.detector().name());
@@ -139,7 +149,7 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
         return new DetectionFilter(DetectorClasses.match(wanted, model.card().names()), minScore());
     }
 
-    private double minScore() {
+    double minScore() {
         double given = config.detector().minScore();
         return Scores.unchecked(given > 0 ? given : model.card().minScore());
     }
@@ -157,15 +167,20 @@ public record DetectorProposer(PipelineConfig config, DetectorModel model, Segme
 
     @Override
     public StepKey key(VideoKeys keys, FrameRange chunk) {
+        return chosenOf(detections(keys, chunk));
+    }
+
+    /** The key of what {@link DetectionFilter} leaves of some stored detections. */
+    StepKey chosenOf(StepKey detections) {
         return StepKey.of("chosen detections", DetectionFilter.VERSION)
-                .input(detections(keys, chunk).hex())
+                .input(detections.hex())
                 .input(chosen().map(ArtifactRef::sha256).orElse(""))
                 .input("from " + minScore());
     }
 
     private StepStats detect(VideoKeys keys, FrameRange frames, Host host, StepProgress progress) {
         ArtifactStore store = host.store();
-        DetectionFilter filter = filter(wanted(store));
+        DetectionFilter filter = filter(store);
         StepKey detections = detections(keys, frames);
         List<Detector> opened = new ArrayList<>();
         Supplier<FrameSource> open = () -> {

@@ -86,8 +86,8 @@ record TrainerModel(Interpreter python, TrainerConfig config, PythonSource code,
                     .orElse(true);
             PythonDetector.Loaded loaded = detector.loaded().orElseThrow();
             PackagedModel.addCode(folder, code);
-            DetectorCard card =
-                    DetectorCard.inPython(loaded.classes(), masks, TestedModel.MIN_SCORE, loaded.packages());
+            DetectorCard card = DetectorCard.inPython(loaded.classes(), masks, TestedModel.MIN_SCORE, loaded.packages())
+                    .tracking(loaded.tracks());
             return ModelCard.inPython(NAME, origin, config.sha256(), card);
         }
     }

@@ -4,6 +4,7 @@ import static io.flowcut.activities.testing.PythonModelFiles.noted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.python.ModelInstances.Machine;
 import io.flowcut.activities.models.runtime.BatchSize;
@@ -60,12 +61,15 @@ class ModelInstancesTest {
                 machine);
     }
 
+    private static JsonNode run(ModelInstances instances, List<RgbImage> images) {
+        return instances.run(images.get(0), instance -> instance.run(images, ""));
+    }
+
     private static void keepBusy(ModelInstances instances, int threads, BooleanSupplier until) throws Exception {
         try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
             Runnable work = () -> {
                 while (!until.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
-                    assertThat(instances.run(IMAGE, "").at("/results/0/objects"))
-                            .hasSize(1);
+                    assertThat(run(instances, IMAGE).at("/results/0/objects")).hasSize(1);
                 }
             };
             for (Future<?> thread :
@@ -97,7 +101,7 @@ class ModelInstancesTest {
                             == 2);
             assertThat(noted(journal(), "load")).hasSize(2).allMatch(PythonModelFiles::runs);
 
-            assertThatThrownBy(() -> instances.run(List.of(IMAGE.get(0), IMAGE.get(0)), ""))
+            assertThatThrownBy(() -> run(instances, List.of(IMAGE.get(0), IMAGE.get(0))))
                     .hasMessageContaining("out of memory");
             assertThat(noted(journal(), "load")).map(PythonModelFiles::runs).containsExactly(true, false);
         }

@@ -301,7 +301,7 @@ class PythonDetectorTest {
         detector.detectAll(IMAGE);
         assertThat(detector.warnings())
                 .containsExactlyInAnyOrder(
-                        "FlowCut ignores the field tracker_id of its results",
+                        "FlowCut ignores the field tracker_id of its results; define load_tracker to use it",
                         "weak detections with a faulty class_id are left out",
                         "mask has negative values, so it is read as logits, which are above 0 inside the object");
     }
