@@ -19,8 +19,8 @@ import statistics
 import subprocess
 import sys
 from collections.abc import Iterator
+from dataclasses import dataclass
 from pathlib import Path
-from typing import NamedTuple
 
 from benchmark_inputs import write_prompts
 from benchmark_runs import CUTS, DETR, DINOV2, SAM
@@ -34,7 +34,8 @@ SHORT = 4
 STREET, DAVIS = 300, 874
 
 
-class Row(NamedTuple):
+@dataclass(frozen=True)
+class Row:
     title: str
     # The set street or davis17.
     clips: str
@@ -77,7 +78,8 @@ ROWS = {
 }
 
 
-class Result(NamedTuple):
+@dataclass(frozen=True)
+class Result:
     count: int
     seconds: float
     cpu_seconds: float
@@ -89,8 +91,11 @@ def write_street(data: Path, frames: int, folder: Path) -> None:
     """One video of 1080p that repeats MOT17-09, and its true boxes."""
     once = folder.with_name("street.mp4")
     if not once.exists():
-        ffmpeg("-i", data / "street/Videos/MOT17-09.mp4", *"-vf scale=1920:1080 -preset veryfast -g 60".split(), once)
-    ffmpeg("-stream_loop", frames // STREET, "-i", once, "-c", "copy", "-frames:v", frames, folder / "Videos/street.mp4")
+        clip = data / "street/Videos/MOT17-09.mp4"
+        ffmpeg("-i", clip, "-vf", "scale=1920:1080", "-preset", "veryfast", "-g", 60, once)
+    ffmpeg(
+        "-stream_loop", frames // STREET, "-i", once, "-c", "copy", "-frames:v", frames, folder / "Videos/street.mp4"
+    )
     boxes = [line.split(",") for line in (data / "street/gt/MOT17-09.txt").read_text().splitlines()]
     (folder / "gt").mkdir()
     with (folder / "gt/street.txt").open("w") as truth:

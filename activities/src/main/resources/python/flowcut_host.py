@@ -248,7 +248,9 @@ class Detector(Model):
         assert self.function is not None
         results = self.function(frames)
         if not isinstance(results, Iterable) or isinstance(results, Mapping):
-            raise ContractError(f"the function must yield a result for each frame, but returns {type(results).__name__}")
+            raise ContractError(
+                f"the function must yield a result for each frame, but returns {type(results).__name__}"
+            )
         given = 0
         for result in results:
             if (given := given + 1) > count:

@@ -164,7 +164,9 @@ class Batch:
                 error = ContractError("mask has a value that is NaN; does half precision overflow?")
                 self.tolerate(error, objects.pop(index)["score"])
             elif value < -1:
-                self.warnings.add("mask has negative values, so it is read as logits, which are above 0 inside the object")
+                self.warnings.add(
+                    "mask has negative values, so it is read as logits, which are above 0 inside the object"
+                )
 
 
 def check_confidence(score: float) -> None:

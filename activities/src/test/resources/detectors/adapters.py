@@ -166,19 +166,22 @@ def mask2former(images):
         yield found([[]] * len(names), [segment["score"] for segment in segments], names, one["segmentation"])
 
 
-def sam3(images):
-    layers = {"hidden_size": 32, "num_layers": 1, "num_attention_heads": 2, "intermediate_size": 32}
+def sam3_config(width=32):
+    layers = {"hidden_size": width, "num_layers": 1, "num_attention_heads": 2, "intermediate_size": 32}
     backbone = {**TINY, "image_size": 112, "pretrain_image_size": 112, "window_size": 4, "global_attn_indexes": [0]}
-    config = tf.Sam3Config(
-        vision_config={"backbone_config": tf.Sam3ViTConfig(**backbone), "fpn_hidden_size": 32},
+    return tf.Sam3Config(
+        vision_config={"backbone_config": tf.Sam3ViTConfig(**backbone), "fpn_hidden_size": width},
         text_config={**clip_text(32), "projection_dim": 32},
         geometry_encoder_config=layers,
         detr_encoder_config=layers,
         detr_decoder_config={**layers, "num_queries": 4},
-        mask_decoder_config={"hidden_size": 32, "num_attention_heads": 2},
+        mask_decoder_config={"hidden_size": width, "num_attention_heads": 2},
         initializer_range=0.2,
     )
-    network = tf.Sam3Model(config)
+
+
+def sam3(images):
+    network = tf.Sam3Model(sam3_config())
     processor = tf.Sam3Processor(tf.Sam3ImageProcessor(size={"height": 112, "width": 112}), clip_tokenizer(32))
     save("sam3", network, processor)
     for image in images:
@@ -188,6 +191,50 @@ def sam3(images):
             [one] = processor.post_process_instance_segmentation(outputs, THRESHOLD, target_sizes=[image.size[::-1]])
             objects += found(one["boxes"], one["scores"], [name] * len(one["scores"]), one["masks"])
         yield objects
+
+
+def sam3_video(images):
+    """The two images are consecutive frames. Random weights pass only low thresholds."""
+    # The memory has 64 channels, and the width must be a multiple of that.
+    detector = sam3_config(width=128)
+    tracker = tf.Sam3TrackerVideoConfig(
+        vision_config=detector.vision_config.to_dict(),
+        prompt_encoder_config={"hidden_size": 128},
+        mask_decoder_config={"hidden_size": 128, "mlp_dim": 32, "num_attention_heads": 2, "iou_head_hidden_dim": 32},
+        memory_attention_hidden_size=128,
+        memory_attention_num_layers=1,
+        memory_attention_feed_forward_hidden_size=32,
+        memory_encoder_hidden_size=128,
+        mask_downsampler_embed_dim=128,
+        memory_fuser_embed_dim=128,
+        memory_fuser_intermediate_dim=32,
+        initializer_range=0.2,
+        image_size=112,
+    )
+    config = tf.Sam3VideoConfig(
+        detector_config=detector,
+        tracker_config=tracker,
+        low_res_mask_size=32,
+        score_threshold_detection=THRESHOLD,
+        new_det_thresh=THRESHOLD,
+        det_nms_thresh=0.9,
+    )
+    network = tf.Sam3VideoModel(config)
+    with torch.no_grad():
+        # The tracker then takes its objects for visible.
+        network.tracker_model.mask_decoder.pred_obj_score_head.proj_out.bias.fill_(10)
+    size = {"height": 112, "width": 112}
+    processor = tf.Sam3VideoProcessor(
+        tf.Sam3ImageProcessor(size=size), tf.Sam2VideoVideoProcessor(size=size), clip_tokenizer(32)
+    )
+    save("sam3_video", network, processor)
+    session = processor.add_text_prompt(processor.init_video_session(video=images), CLASSES)
+    for outputs in network.propagate_in_video_iterator(session):
+        one = processor.postprocess_outputs(session, outputs)
+        numbers = one["object_ids"].tolist()
+        names = [session.prompts[session.obj_id_to_prompt_id[number]] for number in numbers]
+        objects = found(one["boxes"], one["scores"], names, one["masks"])
+        yield [{**tracked, "identity": number} for tracked, number in zip(objects, numbers, strict=True)]
 
 
 def yolo(name, images):
@@ -218,6 +265,7 @@ def main():
         "grounding-dino": grounding_dino(images),
         "mask2former": mask2former(images),
         "sam3": sam3(images),
+        "sam3_video": sam3_video(images),
         "yolo11n.pt": yolo("yolo11n", images),
         "yolo11n-seg.pt": yolo("yolo11n-seg", images),
     }

@@ -8,7 +8,7 @@ import java.util.function.BiPredicate;
 /**
  * Something that a user may try against a doubt. Those of several proposers are here.
  *
- * @param inUse whether a video was labelled with it, so that it is no advice
+ * @param inUse whether a video was labelled with it or cannot be, so that it is no advice
  */
 public record Remedy(String words, BiPredicate<VideoInfo, PipelineConfig> inUse) {
     public static final Remedy SAM =
@@ -16,8 +16,9 @@ public record Remedy(String words, BiPredicate<VideoInfo, PipelineConfig> inUse)
     public static final Remedy DETECTOR = new Remedy("--detector");
     public static final Remedy PROMPTS =
             new Remedy("--prompts", (video, config) -> config.prompts().given());
-    public static final Remedy COUNT =
-            new Remedy("--count", (video, config) -> config.fixed().count() > 0);
+    public static final Remedy COUNT = new Remedy(
+            "--count",
+            (video, config) -> config.fixed().count() > 0 || config.detector().tracks());
     public static final Remedy REGION = new Remedy(
             "--region around them",
             (video, config) -> !video.source().settings().region().isEmpty());

@@ -126,6 +126,12 @@ final class ExportCommand extends BaseCommand {
     private boolean complete;
 
     @Option(
+            names = "--skip-filled",
+            description = "Leave out the frames in which FlowCut interpolated or copied a mask, unless you accepted it."
+                    + " For the formats that accept --every, except cvat.")
+    private boolean skipFilled;
+
+    @Option(
             names = "--arena",
             paramLabel = "FILE",
             description =
@@ -163,6 +169,7 @@ final class ExportCommand extends BaseCommand {
         require(every >= 1, "--every: " + every + " is not a number of frames");
         String withFormat = "with --format " + format;
         refuseIf(!format.canSkipFrames(), withFormat, "--every");
+        refuseIf(!format.canSkipFrames() || !format.consistsOfFrames(), withFormat, "--skip-filled");
         refuseIf(!format.consistsOfFrames(), withFormat + ", which consists of whole tracks", "--complete");
         refuseIf(!format.hasClasses(), withFormat + ", which has no classes", "--classes", "--no-classes");
         refuseIf(
@@ -213,6 +220,7 @@ final class ExportCommand extends BaseCommand {
         boolean oneSide = source.name().matches("(train|val)\\.json");
         Location assembled = oneSide ? source.parent() : source;
         boolean isAssembled = AssembledLabels.isIn(files, assembled);
+        refuseIf(isAssembled, "on an assembled dataset, which does not mark such masks", "--skip-filled");
         if (oneSide || !isAssembled) {
             split.name()
                     .ifPresent(name -> refuseIf(
@@ -322,6 +330,12 @@ final class ExportCommand extends BaseCommand {
             if (dataset.videos().isEmpty()) {
                 String unmarked = "no frame is marked as complete; flowcut review --serve marks them";
                 throw FlowCutException.badInput(source, waiting > 0 ? "no frame is complete yet" : unmarked);
+            }
+        }
+        if (skipFilled) {
+            dataset.dropFilledFrames();
+            if (dataset.videos().isEmpty()) {
+                throw FlowCutException.badInput(source, "every frame has a mask that FlowCut filled in");
             }
         }
         if (every > 1 && format.consistsOfFrames()) {

@@ -9,6 +9,7 @@ import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.output.packed.MaskRow;
 import io.flowcut.activities.output.packed.PackedManifest;
 import io.flowcut.activities.output.packed.TableReader;
+import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
 import io.flowcut.activities.testing.PythonModelFiles;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class DetectorLabelsTest {
@@ -147,6 +150,19 @@ class DetectorLabelsTest {
                 .allMatch(track -> track.get("checked").asBoolean())
                 .extracting(track -> track.at("/areas/5").asInt())
                 .containsExactly(1000, 200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files", "packed"})
+    void anExportCanLeaveOutTheFramesThatWereFilledIn(String layout) throws IOException {
+        label(layout);
+        succeed("export", out, "--format=yolo", "--skip-filled", "--out=" + folder.resolve("yolo"));
+        succeed("export", out, "--format=coco", "--skip-filled", "--out=" + folder.resolve("coco.json"));
+
+        assertThat(json("coco.json").get("images").findValuesAsText("frame_id"))
+                .containsExactly("0", "1", "2", "4", "5", "6", "7");
+        assertThat(json("coco.json").get("annotations")).hasSize(14);
+        assertThat(FileTree.files(folder.resolve("yolo/labels/train"))).hasSize(7);
     }
 
     @Test

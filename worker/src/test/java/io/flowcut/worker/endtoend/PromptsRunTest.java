@@ -161,6 +161,23 @@ class PromptsRunTest {
     }
 
     @Test
+    void masksThatAProgramMadeStayExactAndAreNotCheckedAlsoWhenTheyAreReadAgain() throws IOException {
+        Outputs.Run run =
+                label(clip, "--prompts", folder.resolve("clip/masks").toString(), "--prompts-format=predicted");
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(masks("out/masks/clip", 2)).isEqualTo(masks("clip/masks", 2));
+        Path own = Files.copy(folder.resolve("out/annotations.json"), folder.resolve("own.json"));
+        assertThat(label(clip, "--prompts", own.toString()).exitCode()).isZero();
+        for (Path file : List.of(own, folder.resolve("out/annotations.json"))) {
+            assertThat(Json.COMPACT.readTree(file.toFile()).get("annotations"))
+                    .isNotEmpty()
+                    .noneMatch(track -> track.path("checked").asBoolean()
+                            || track.get("score").asDouble() == 1);
+        }
+    }
+
+    @Test
     void aMaskInsideOneOfAnotherClassLeavesThatWholeInEveryFrame() throws IOException {
         Rle disc = masks("clip/masks", 0).get(1);
         Rle part = disc.and(Rle.ofBox(new Box(0, 0, 160, 30), 160, 120));

@@ -9,6 +9,7 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.objects.FrameRanges;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Coverage;
 import io.flowcut.activities.output.StoredSummary.SourceVideo;
@@ -78,6 +79,20 @@ public final class DatasetPart implements LabelledDataset {
     public void keepCompleteFrames() {
         onlyComplete = true;
         originals.removeIf(video -> completeOfOriginal(video).isEmpty());
+    }
+
+    /** Leaves out the frames with a mask that FlowCut has filled in and no person has checked, and then the videos that have no frame left. */
+    public void dropFilledFrames() {
+        for (LabelledVideo video : videos()) {
+            BitSet frames = new BitSet();
+            IntStream.of(labelledFrames(video)).forEach(frames::set);
+            eachTrack(video)
+                    .forEach(track -> track.masks().stream()
+                            .filter(mask -> mask.filled() && !Scores.isChecked(mask.score()))
+                            .forEach(mask -> frames.clear(mask.frame())));
+            kept.put(video.name(), frames);
+        }
+        dropVideosWithoutFrames();
     }
 
     /** Keeps the first of every so many labelled frames of each video. The tracks still have the masks of the other frames. */

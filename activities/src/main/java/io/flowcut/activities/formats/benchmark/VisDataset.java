@@ -165,10 +165,14 @@ final class VisDataset implements LabelledDataset {
             VisFile.Video part = Objects.requireNonNull(file.videos().get(piece.videoId()));
             List<Optional<Rle>> frames = file.unreadMasks(piece, part);
             IntToDoubleFunction scores = file.maskScores(piece, part);
+            Set<Integer> filledFrames = file.filledFrames(piece);
             for (int frame = 0; frame < frames.size(); frame++) {
+                boolean filled = filledFrames.contains(frame);
                 int number = part.firstFrame() - start + frame;
                 double score = scores.applyAsDouble(frame);
-                frames.get(frame).ifPresent(mask -> masks.add(new TrackMask(number, mask, score)));
+                frames.get(frame)
+                        .ifPresent(
+                                mask -> masks.add(new TrackMask(number, mask, score, filled, /* doubtful= */ false)));
             }
         }
         VisFile.Entry first = pieces.get(0);

@@ -5,6 +5,7 @@ import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.formats.json.JsonFile;
 import io.flowcut.activities.formats.json.JsonPlace;
 import io.flowcut.activities.formats.labels.ReadOptions.Variant;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.workflows.error.FlowCutException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +35,10 @@ final class CocoLabels implements LabelReader {
     private boolean flagsByShape = true;
     private boolean writtenByTool;
     private boolean fromLabelStudio;
+    private boolean fromFlowCut;
+
+    /** Some tools give a person's annotations the score 1, so only another score shows that a program made the file. */
+    private boolean hasConfidences;
 
     /** Of all coordinates; negative while there are none. */
     private double largest = -1;
@@ -74,8 +79,10 @@ final class CocoLabels implements LabelReader {
             case "licenses" ->
                 writtenByTool |= value.path("id").asInt(-1) == 0
                         && value.path("name").asText("?").isEmpty();
-            case JsonFile.INFO ->
+            case JsonFile.INFO -> {
                 fromLabelStudio |= value.path("contributor").asText().equals("Label Studio");
+                fromFlowCut |= value.path("description").asText().contains("FlowCut");
+            }
             case "annotations" -> noteAnnotation(element);
             default -> {}
         }
@@ -86,6 +93,7 @@ final class CocoLabels implements LabelReader {
             throw FlowCutException.badInput(annotation.source(), "is COCO's panoptic format; export the instances");
         }
         annotations++;
+        hasConfidences |= annotation.value().path("score").asDouble(1) != 1;
         boolean crowd = isFlagged(annotation);
         crowds += crowd ? 1 : 0;
         flagsByShape &= crowd == annotation.value().path("segmentation").isObject();
@@ -166,7 +174,11 @@ final class CocoLabels implements LabelReader {
             sink.leaveOut(crowd ? "crowds" : "annotations marked as ignore");
             shape = shape.ignored();
         }
-        sink.accept(part.file, new Label(image, identity(annotation), name, shape));
+        Label label = new Label(image, identity(annotation), name, shape);
+        JsonNode score = annotation.value().path("score");
+        // FlowCut keeps the score 1 for what a person has checked.
+        boolean byPerson = !hasConfidences || !score.isNumber() || (fromFlowCut && Scores.isChecked(score.asDouble()));
+        sink.accept(part.file, byPerson ? label : label.predicted(score.asDouble()));
     }
 
     private static @Nullable Long identity(JsonPlace annotation) {

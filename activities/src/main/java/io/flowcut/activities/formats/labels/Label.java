@@ -1,5 +1,7 @@
 package io.flowcut.activities.formats.labels;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.workflows.config.ClassNames;
 import org.jspecify.annotations.Nullable;
 
@@ -8,11 +10,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param identity the same for one object through its video; null where the file has none
  * @param category the name of its class; null where the file has none
+ * @param confidence below 1 if a program made it; null if a person did
  */
 public record Label(
-        Image image, @Nullable Long identity, @Nullable String category, Shape shape) {
+        Image image,
+        @Nullable Long identity,
+        @Nullable String category,
+        Shape shape,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double confidence) {
     public Label {
         category = category == null || category.isBlank() || category.equals(ClassNames.NONE) ? null : category;
+    }
+
+    public Label(Image image, @Nullable Long identity, @Nullable String category, Shape shape) {
+        this(image, identity, category, shape, null);
+    }
+
+    /** This label as a program's. Some files have percentages or logits, which are only kept from passing for a person's score. */
+    Label predicted(double score) {
+        return new Label(image, identity, category, shape, Scores.unchecked(Math.max(0, score)));
     }
 
     /** Tells of an image, whether it has objects or not. */
@@ -29,7 +45,7 @@ public record Label(
 
     /** One object of two parts. */
     Label with(Label other) {
-        return new Label(image, identity, category, shape.with(other.shape));
+        return new Label(image, identity, category, shape.with(other.shape), confidence);
     }
 
     /**

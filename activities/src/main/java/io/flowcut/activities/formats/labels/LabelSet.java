@@ -113,7 +113,10 @@ public record LabelSet(
         if (options.has(Variant.BOXES) && shape.kind() == Shape.Kind.POLYGONS) {
             shape = Shape.of(Shape.Kind.BOX, shape.bounds());
         }
-        return new Label(label.image(), identity, label.category(), shape);
+        Label chosen = new Label(label.image(), identity, label.category(), shape, label.confidence());
+        return options.has(Variant.PREDICTED) && label.confidence() == null && shape.showsObject()
+                ? chosen.predicted(1)
+                : chosen;
     }
 
     /** The image that a label was drawn on; empty where it does not lie near the label's file. */

@@ -6,6 +6,7 @@ import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledTrack;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.labels.LabelReader.LabelSink;
 import io.flowcut.activities.formats.vis.VisFile;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.TrackMask;
 import java.util.List;
 
@@ -26,7 +27,8 @@ record PackedLabels(LabelFile manifest, LabelledDataset dataset) implements Labe
             for (LabelledTrack track : dataset.eachTrack(video)) {
                 String name = classes.get(track.category() - 1);
                 for (TrackMask mask : track.masks()) {
-                    sink.accept(manifest, new Label(images.get(mask.frame()), track.id(), name, Shape.of(mask.mask())));
+                    Label label = new Label(images.get(mask.frame()), track.id(), name, Shape.of(mask.mask()));
+                    sink.accept(manifest, Scores.isChecked(mask.score()) ? label : label.predicted(mask.score()));
                 }
             }
         }

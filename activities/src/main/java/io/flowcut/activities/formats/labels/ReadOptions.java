@@ -40,7 +40,8 @@ public record ReadOptions(
         POSE,
         POLYGONS,
         BOXES,
-        NO_IDENTITIES
+        NO_IDENTITIES,
+        PREDICTED
     }
 
     private static final List<Set<Variant>> OPPOSITES = List.of(

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -116,8 +117,14 @@ final class YoloColumns {
     }
 
     boolean hasConfidences() {
-        return sample.stream()
-                .anyMatch(row -> row.size() - (hasIdentity(row) ? 2 : 1) - keypoints > coordinates(row).length);
+        return sample.stream().anyMatch(row -> confidence(row).isPresent());
+    }
+
+    OptionalDouble confidence(NumberRow row) {
+        int column = 1 + coordinates(row).length + keypoints;
+        return column < row.size() - (hasIdentity(row) ? 1 : 0)
+                ? OptionalDouble.of(row.number(column))
+                : OptionalDouble.empty();
     }
 
     /** Whether all shapes are parallelograms, as rectangles are in normalised coordinates, and not all are upright. */

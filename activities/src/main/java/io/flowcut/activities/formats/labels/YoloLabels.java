@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -77,7 +78,9 @@ final class YoloLabels implements LabelReader {
         }
         Long identity = layout.hasIdentity(row) ? Long.valueOf(row.whole(row.size() - 1)) : null;
         Shape shape = at.length == 4 ? box(at[0], at[1], at[2], at[3]) : Shape.ofPolygons(List.of(at));
-        return new Label(image, identity, names.getOrDefault(category, "class-" + category), shape);
+        Label label = new Label(image, identity, names.getOrDefault(category, "class-" + category), shape);
+        OptionalDouble confidence = layout.confidence(row);
+        return confidence.isPresent() ? label.predicted(confidence.getAsDouble()) : label;
     }
 
     private static Shape box(double x, double y, double width, double height) {

@@ -42,6 +42,7 @@ public final class VisFile {
     private static final String VIDEOS = "videos";
     private static final String ANNOTATIONS = "annotations";
     private static final String MASK_SCORES = "mask_scores";
+    private static final String FILLED_FRAMES = "filled_frames";
     private static final int MAX_SIDE = 1 << 20;
     private static final int MAX_FRAMES = 1 << 24;
 
@@ -118,6 +119,9 @@ public final class VisFile {
 
     /** Indices of the annotations that have a score for each mask. */
     private final BitSet masksScored = new BitSet();
+
+    /** Indices of the annotations of which FlowCut has filled in some masks. */
+    private final BitSet partlyFilled = new BitSet();
 
     private Optional<String> namedBy = Optional.empty();
 
@@ -262,6 +266,7 @@ public final class VisFile {
                     checked.set(index, element.value().path("checked").asBoolean());
                     scored.set(index, !element.get("class_score").isMissing());
                     masksScored.set(index, !element.get(MASK_SCORES).isMissing());
+                    partlyFilled.set(index, !element.get(FILLED_FRAMES).isMissing());
                     annotations.add(entry);
                 }
                 case JsonFile.INFO ->
@@ -391,6 +396,13 @@ public final class VisFile {
         }
         return frame ->
                 frames.get(frame).isNull() ? entry.score() : frames.get(frame).finite();
+    }
+
+    /** Reads the indices of an annotation's masks that FlowCut interpolated or copied from other frames. */
+    public Set<Integer> filledFrames(Entry entry) {
+        return partlyFilled.get(entry.index())
+                ? Set.copyOf(Ints.asList(read(entry).get(FILLED_FRAMES).naturals()))
+                : Set.of();
     }
 
     private JsonPlace read(Entry entry) {

@@ -33,6 +33,7 @@ public record Adapter(String file, String packages, double minScore) {
     public static final List<String> PROCESSOR_FILES = List.of(
             TransformersConfig.PREPROCESSOR,
             TransformersConfig.PROCESSOR,
+            "video_preprocessor_config.json",
             "tokenizer.json",
             "tokenizer_config.json",
             "special_tokens_map.json",
@@ -51,7 +52,8 @@ public record Adapter(String file, String packages, double minScore) {
             case "owlv2", "owlvit" -> ofTransformers("owl.py", 0.2);
             case "grounding-dino", "mm-grounding-dino" -> ofTransformers("grounding_dino.py", 0.35);
             case "mask2former" -> ofTransformers("mask2former.py", 0.5);
-            case "sam3", "sam3_video" -> ofTransformers("sam3.py", 0.5);
+            case "sam3" -> ofTransformers("sam3.py", 0.5);
+            case "sam3_video" -> ofTransformers("sam3_video.py", 0.5);
             // It takes words, but in another way than the others.
             case "omdet-turbo" -> Optional.empty();
             // Their scores come from a softmax, and are far higher than those of a sigmoid.

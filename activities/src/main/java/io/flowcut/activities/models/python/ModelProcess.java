@@ -1,7 +1,7 @@
 package io.flowcut.activities.models.python;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.Resources;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.base.storage.WorkFolder;

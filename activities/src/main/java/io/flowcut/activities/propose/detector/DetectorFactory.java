@@ -18,7 +18,9 @@ import java.util.Optional;
 /** The traits of {@link DetectorProposer}. */
 public record DetectorFactory() implements Proposer.Factory {
     private static final Remedy TILES = new Remedy(
-            "--set detector.tiles=2", (video, config) -> config.detector().tiles() > 1);
+            "--set detector.tiles=2",
+            (video, config) ->
+                    config.detector().tiles() > 1 || config.detector().tracks());
 
     @Override
     public String name() {

@@ -6,6 +6,7 @@ import io.flowcut.activities.base.storage.ArtifactStore;
 import io.flowcut.activities.objects.MaskSpill;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackClass;
 import io.flowcut.activities.objects.TrackMask;
@@ -22,8 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Puts the masks that a person gave into the tracks of a video, pixel for pixel. On their way through the steps they may have been resized,
- * hidden by others, or replaced by those of a frame that looks the same. A track with such a mask has the score 1, like one that a person checked.
+ * Puts the given masks into the tracks of a video, pixel for pixel. On their way through the steps they may have been resized,
+ * hidden by others, or replaced by those of a frame that looks the same. A track with a mask that a person gave has the score 1, like one that a person checked.
  */
 final class GivenMasks {
     /** A mask that was carried from a given one to another frame is not a person's, and has at most this score. */
@@ -69,8 +70,10 @@ final class GivenMasks {
                         ? given.id()
                         : own.map(seen -> seen.track().id()).orElseGet(() -> ++lastId);
                 TrackClass named = given.category() == null ? null : new TrackClass(given.category(), null);
-                sheet.add(id, named, new TrackMask(frame, mask, 1));
-                checked.add(id);
+                sheet.add(id, named, new TrackMask(frame, mask, given.score()));
+                if (Scores.isChecked(given.score())) {
+                    checked.add(id);
+                }
                 exact.put(mask, named == null ? ClassNames.NONE : named.name());
             }
         }

@@ -236,7 +236,7 @@ public final class PromptReader {
                 String category = label.category() == null ? null : classes.get(label.category());
                 Label kept = unwanted
                         ? new Label(image, null, null, new Shape(Shape.Kind.IGNORED, List.of(), null))
-                        : new Label(image, label.identity(), category, label.shape());
+                        : new Label(image, label.identity(), category, label.shape(), label.confidence());
                 lines.write(kept);
                 labels.counter().add(kept);
                 if (unwanted && label.shape().showsObject()) {

@@ -59,7 +59,7 @@ final class VideoLabels {
                 images.putIfAbsent(number, new Source(file, image));
             }
         }
-        labels.add(new Label(stored, label.identity(), label.category(), label.shape()));
+        labels.add(new Label(stored, label.identity(), label.category(), label.shape(), label.confidence()));
     }
 
     /** Whether it has a number 0, or samples that Roboflow took, which counts these from 0. */

@@ -53,8 +53,9 @@ public final class VideoPrompts implements AutoCloseable {
      * @param id that of its track; 0 where the labels have no identities
      * @param pixels its mask, or its box filled
      * @param points x and y in pixels, where only points are given
+     * @param score 1 if a person gave it
      */
-    record Given(int id, @Nullable String category, Shape.Kind kind, Rle pixels, List<double[]> points) {
+    record Given(int id, @Nullable String category, Shape.Kind kind, Rle pixels, List<double[]> points, double score) {
         boolean isMask() {
             return kind == Shape.Kind.MASK || kind == Shape.Kind.POLYGONS;
         }
@@ -108,7 +109,7 @@ public final class VideoPrompts implements AutoCloseable {
             List<Label> ofFrame = frames.computeIfAbsent(frame, none -> spill.newList());
             if (label.shape().kind() != Shape.Kind.IGNORED) {
                 Shape shape = inPixels(label);
-                ofFrame.add(new Label(label.image(), label.identity(), label.category(), shape));
+                ofFrame.add(new Label(label.image(), label.identity(), label.category(), shape, label.confidence()));
                 if (shape.showsObject()) {
                     double[] box = shape.bounds();
                     boolean beyond = box[0] >= video.width() || box[1] >= video.height();
@@ -223,7 +224,8 @@ public final class VideoPrompts implements AutoCloseable {
                     ? shape.pixels(video.width(), video.height())
                     : Rle.empty(video.width(), video.height());
             List<double[]> points = shape.kind() == Shape.Kind.POINTS ? shape.points() : List.of();
-            Given one = new Given(id, label.category(), shape.kind(), pixels, points);
+            double score = Objects.requireNonNullElse(label.confidence(), 1.0);
+            Given one = new Given(id, label.category(), shape.kind(), pixels, points, score);
             if (id > 0) {
                 identified.merge(id, one, VideoPrompts::joined);
             } else {
@@ -241,7 +243,8 @@ public final class VideoPrompts implements AutoCloseable {
         }
         List<double[]> points =
                 Stream.concat(one.points.stream(), other.points.stream()).toList();
-        return new Given(one.id, one.category, one.kind, one.pixels.or(other.pixels), points);
+        return new Given(
+                one.id, one.category, one.kind, one.pixels.or(other.pixels), points, Math.min(one.score, other.score));
     }
 
     @Override

@@ -61,7 +61,7 @@ class AdaptersTest {
     @TempDir
     Path folder;
 
-    record Expected(double[] box, double score, String name, Rle mask) {
+    record Expected(double[] box, double score, String name, Rle mask, Integer identity) {
         Box pixels() {
             return Box.between(round(box[0]), round(box[1]), round(box[2]), round(box[3]))
                     .within(new Box(0, 0, 160, 96));
@@ -79,7 +79,13 @@ class AdaptersTest {
             boolean sameShape = mask == null
                     ? found.boxOnly() && pixels().equals(found.mask().box())
                     : !found.boxOnly() && mask.iou(found.mask()) > 0.99;
-            return sameShape && name.equals(found.category()) && Math.abs(score - found.score()) < scoreError;
+            boolean sameIdentity = identity == null
+                    ? found.identity() == null
+                    : identity == found.identity().number();
+            return sameShape
+                    && sameIdentity
+                    && name.equals(found.category())
+                    && Math.abs(score - found.score()) < scoreError;
         }
     }
 
@@ -143,6 +149,7 @@ class AdaptersTest {
         "grounding-dino, hub, true, false",
         "mask2former, folder, false, true",
         "sam3, hub, true, true",
+        "sam3_video, hub, true, true",
         "yolo11n.pt, file, false, false",
         "yolo11n-seg.pt, file, false, true"
     })
@@ -161,7 +168,10 @@ class AdaptersTest {
         double scoreError = checkpoint.equals("mask2former") ? COARSE_SCORE_ERROR : SCORE_ERROR;
         PythonModels models = new PythonModels(python, cache(), Optional.empty());
         try (Lease<PythonDetector> lease = models.open(card.sha256().orElseThrow(), "", WORDS)) {
-            List<List<FrameObject>> found = lease.model().detectAll(images);
+            assertThat(detector.tracks()).isEqualTo(checkpoint.equals("sam3_video"));
+            List<List<FrameObject>> found = detector.tracks()
+                    ? lease.model().track(images::get, images.size(), done -> {})
+                    : lease.model().detectAll(images);
             for (int i = 0; i < images.size(); i++) {
                 List<FrameObject> objects = found.get(i);
                 assertThat(expected.get(i))

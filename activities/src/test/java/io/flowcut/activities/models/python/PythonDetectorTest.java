@@ -306,6 +306,47 @@ class PythonDetectorTest {
                         "mask has negative values, so it is read as logits, which are above 0 inside the object");
     }
 
+    private PythonDetector tracker(String body) throws IOException {
+        return of("import numpy as np\nNONE = dict(xyxy=[], confidence=[], class_id=[])\n"
+                + "def load_tracker(device, classes):\n    return lambda frames: " + body);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            None | the function must yield a result for each frame, but returns NoneType
+            (NONE for frame, _ in zip(frames, range(5))) | the function yields 5 results for 9 frames
+            [NONE] * 10 | the function yields more results than its 9 frames
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[0])] | a result of the type dict has no tracker_id
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[0], tracker_id=[None])] | tracker_id must be whole numbers
+            [dict(xyxy=[[1, 2, 3, 4]], confidence=[1], class_id=[0], tracker_id=[1])] | a model that tracks must give masks
+            """)
+    void aWrongResultOfATrackerNamesTheCauseAndLeavesItReadyForTheNextWindow(String results, String cause)
+            throws IOException {
+        PythonDetector detector = tracker(results);
+        for (int window = 0; window < 2; window++) {
+            assertThatThrownBy(() -> detector.track(_ -> IMAGE.get(0), 9, _ -> {}))
+                    .hasMessageStartingWith(file + ":4: " + cause);
+        }
+    }
+
+    @Test
+    void theWindowsOfSeveralVideosDoNotMixAndUnconfirmedDetectionsAreLeftOut() throws Exception {
+        PythonDetector detector = tracker("(dict(xyxy=[[0, 0, 80, 50]] * 2, confidence=[1, 1], class_id=[0, 0],"
+                + " mask=np.ones((2, 50, 80), bool), tracker_id=[-1, 100 * int(frame[0, 0, 0]) + index])"
+                + " for index, frame in enumerate(frames))");
+
+        IntStream.range(0, 6).parallel().forEach(video -> {
+            byte[] pixels = new byte[3 * 80 * 50];
+            pixels[0] = (byte) video;
+            assertThat(detector.track(_ -> new RgbImage(80, 50, pixels), 11, _ -> {}))
+                    .flatMap(objects -> objects)
+                    .extracting(object -> object.identity().number())
+                    .isEqualTo(IntStream.range(100 * video, 100 * video + 11)
+                            .boxed()
+                            .toList());
+        });
+    }
+
     @Test
     void aFileThatANativeLibraryMissesBesideTheCodeGetsTheAdviceToUseAFolder() throws IOException {
         Files.writeString(folder.resolve("best.onnx"), "");

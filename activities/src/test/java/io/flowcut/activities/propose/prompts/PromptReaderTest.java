@@ -281,6 +281,42 @@ class PromptReaderTest {
         assertThat(objects(name.replaceFirst("/[^/]*$", ""))).containsExactly("3: " + id + " null 1,1 1x1 MASK");
     }
 
+    private List<Double> scores(String path, String format) {
+        try (VideoPrompts prompts = job.open(job.read(path, format, 0, List.of(), job.video("gate")))) {
+            return prompts.frames().stream()
+                    .flatMap(frame -> prompts.at(frame).stream())
+                    .map(VideoPrompts.Given::score)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | 1 | labels | 1 | 1
+            0.25 | 1 | labels | 0.25 | 0.999
+            87 | 99 | labels | 0.999 | 0.999
+            0.25 | 1 | exported by FlowCut | 0.25 | 1
+            """)
+    void theScoresOfCocoShowWhatAProgramMade(double one, double other, String description, double low, double high) {
+        String annotation =
+                "{\"image_id\": 1, \"category_id\": 7, \"segmentation\": [[1, 1, %d, 2, 5, 9]], \"score\": %s}";
+        String file = coco(80, 60, annotation.formatted(9, one) + "," + annotation.formatted(19, other));
+        job.file("coco.json", "{\"info\": {\"description\": \"" + description + "\"}," + file.substring(1));
+
+        assertThat(scores("coco.json", "")).containsExactly(low, high);
+        assertThat(scores("coco.json", "predicted")).allMatch(score -> score < 1);
+    }
+
+    @Test
+    void theConfidencesOfYoloShowWhatAProgramMade() {
+        job.file("drawn/gate/stilla.txt", "0 0.1 0.1 0.5 0.2 0.3 0.6\n");
+        job.file("tracked/gate/stilla.txt", "0 0.1 0.1 0.5 0.2 0.3 0.6 0.4 7\n0 0.6 0.1 0.9 0.2 0.7 0.6 1 8\n");
+
+        assertThat(scores("drawn", "")).containsExactly(1.0);
+        assertThat(scores("tracked", "")).containsExactly(0.4, 0.999);
+    }
+
     @Test
     void aClassListNamesBareNumbersAndChoosesAmongNames() {
         job.file("gate.txt", MOT);
