@@ -10,7 +10,6 @@ import io.flowcut.activities.propose.api.Proposer;
 import io.flowcut.activities.propose.api.Role;
 import io.flowcut.activities.propose.api.Stage;
 import io.flowcut.activities.shots.VideoKeys;
-import io.flowcut.activities.track.TrackingRules;
 import io.flowcut.activities.video.Host;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -85,8 +84,7 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
     /** The probe has to know that a detector sees every frame, and only its card says whether an ONNX file gives masks. */
     private DetectorConfig detector() {
         DetectorConfig given = keys.config().detector();
-        boolean masks =
-                proposers().stream().anyMatch(one -> one.tracking().input() == TrackingRules.Input.DETECTED_MASKS);
+        boolean masks = proposers().stream().anyMatch(one -> one.tracking().detectsMasks());
         return given.named() && masks ? given.withRateFor(/* masks= */ true) : given;
     }
 

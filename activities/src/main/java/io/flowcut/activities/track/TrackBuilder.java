@@ -99,9 +99,7 @@ public final class TrackBuilder {
                 ? new FrameLinker<>(
                         (frame, later) ->
                                 later - frame <= rules.maxGap(config) && TrackingRules.isBrief(clock, frame, later),
-                        rules.input() == TrackingRules.Input.DETECTED_MASKS
-                                ? LEAST_FOR_MASKS
-                                : FrameLinker.LEAST_LIKENESS)
+                        rules.detectsMasks() ? LEAST_FOR_MASKS : FrameLinker.LEAST_LIKENESS)
                 : new FrameLinker<>(config.maxGap());
         crossings = new Crossings(rules.individuals());
         joiner = new TrackletLinker(
@@ -270,12 +268,7 @@ public final class TrackBuilder {
     }
 
     private boolean isConfident(Tracklet tracklet) {
-        return switch (rules.input()) {
-            case KEY_FRAMES, DETECTED_MASKS, DETECTED_BOXES, TRACKED, PROPAGATED, SMALL_OBJECTS, INDIVIDUALS ->
-                tracklet.bestMaskScore() >= rules.confident();
-            case EVERY_FRAME -> !rules.detections() || tracklet.bestMaskScore() >= rules.confident();
-            case PROMPTS, BLOBS -> true;
-        };
+        return !rules.needsConfidentMask() || tracklet.bestMaskScore() >= rules.confident();
     }
 
     private int fewestFrames() {

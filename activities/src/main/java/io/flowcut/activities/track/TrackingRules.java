@@ -1,5 +1,6 @@
 package io.flowcut.activities.track;
 
+import com.google.common.collect.Sets;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Scores;
 import io.flowcut.activities.objects.TrackMask;
@@ -12,21 +13,25 @@ import java.util.function.IntToDoubleFunction;
 /**
  * How the objects of a proposer are tracked.
  *
+ * @param properties what holds for its masks. Without any, they are disjoint, and every frame has them
  * @param scorePower the power of the mean score of a track's masks that comes closest to their IoU
  * @param parts what it means when an object comes apart
  * @param count the individuals that the user has counted, in each region; 0 if that is not known
  * @param confident the score that a network's masks need to make a track. Weaker ones continue tracks, in both directions of time (after ByteTrack)
  * @param detections whether the objects are the results of a detector or a trained model. Each confident one reaches the labels, with its class and confidence
  */
-public record TrackingRules(Input input, int scorePower, Parts parts, int count, double confident, boolean detections) {
-    public static final TrackingRules EVERY_FRAME = of(Input.EVERY_FRAME);
-    public static final TrackingRules KEY_FRAMES = of(Input.KEY_FRAMES);
-    public static final TrackingRules DETECTED_MASKS = of(Input.DETECTED_MASKS);
-    public static final TrackingRules PROPAGATED = of(Input.PROPAGATED);
-    public static final TrackingRules SMALL_OBJECTS = of(Input.SMALL_OBJECTS);
-    public static final TrackingRules INDIVIDUALS = of(Input.INDIVIDUALS);
-    public static final TrackingRules BLOBS = of(Input.BLOBS).dividing();
-    public static final TrackingRules PROMPTS = of(Input.PROMPTS);
+public record TrackingRules(
+        Set<Property> properties, int scorePower, Parts parts, int count, double confident, boolean detections) {
+    public static final TrackingRules EVERY_FRAME = of();
+    public static final TrackingRules KEY_FRAMES = of(Property.SPARSE);
+    public static final TrackingRules DETECTED_MASKS = of(Property.SPARSE, Property.TIMED_GAPS, Property.WHOLE);
+    public static final TrackingRules PROPAGATED =
+            of(Property.SPARSE, Property.TIMED_GAPS, Property.WHOLE, Property.PROPAGATED);
+    public static final TrackingRules SMALL_OBJECTS = of(Property.SPARSE, Property.UNSTEADY);
+    public static final TrackingRules INDIVIDUALS = of(Property.SPARSE, Property.LOOK_ALIKE);
+    public static final TrackingRules BLOBS =
+            of(Property.SPARSE, Property.LOOK_ALIKE, Property.CLUTTERED).dividing();
+    public static final TrackingRules PROMPTS = of(Property.SPARSE, Property.GIVEN);
 
     /** A detector's gaps are counted in steps of a fifth of a second, however many frames it sees. */
     static final double STEPS_A_SECOND = 5;
@@ -52,47 +57,47 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count,
         DIVIDED
     }
 
-    /** The rules of the default's proposers, with which releases have stored tracks under keys that do not name them. Any change of them gives another key. */
-    private static final Set<String> UNKEYED = Set.of(
-            "TrackingRules[input=EVERY_FRAME, scorePower=2, parts=OCCLUDED, count=0, confident=0.5, detections=false]",
-            "TrackingRules[input=SMALL_OBJECTS, scorePower=1, parts=SEPARATE, count=0, confident=0.5, detections=false]",
-            "TrackingRules[input=BLOBS, scorePower=1, parts=DIVIDED, count=0, confident=0.5, detections=false]");
-
-    /** What the tracker gets. */
-    public enum Input {
-        /** Disjoint masks in every frame. */
-        EVERY_FRAME,
-        /** Masks that may overlap, in some frames. The tracker fills the frames between them. */
-        KEY_FRAMES,
-        /** The masks of a detector or a trained model, in some or all frames. */
-        DETECTED_MASKS,
-        /** The masks that SAM has made of a detector's boxes. Those of one class are made disjoint. */
-        DETECTED_BOXES,
-        /** The masks of a model that has given them their identities, window by window. They need no tracker, only {@link WindowJoining}. */
-        TRACKED,
-        /** A trained model's masks in every frame. Those between its key frames come from these, and share their mistakes. */
+    /** A property of a proposer's masks, and what the tracker does about it. */
+    public enum Property {
+        /** Only key frames have masks, and these may overlap. The tracker removes duplicates and fills the frames between. */
+        SPARSE,
+        /** Gaps are measured in seconds, so that an object may be missed for equally long at any rate. That keeps more frames in memory. */
+        TIMED_GAPS,
+        /**
+         * Each mask is one whole object as a network saw it. It is never divided, may overlap others, and is linked even if it is seen once.
+         * Links need more overlap and depend less on colours.
+         */
+        WHOLE,
+        /** The masks between every third frame are derived from those frames, and share their mistakes, so gaps may be three times as long. */
         PROPAGATED,
-        /** Key frames of objects that the flow has missed or merged, so that their own velocity counts too. */
-        SMALL_OBJECTS,
-        /** The same from a person, so that none is left out. */
-        PROMPTS,
-        /** Disjoint masks with every frame as a key frame, of objects that look alike and touch. Several may share a mask. */
-        INDIVIDUALS,
-        /** The same where all that differs from a background was found, so that {@link TrackEvidence} has to tell the objects from the rest. */
-        BLOBS
+        /** The optical flow misses the objects and their outlines flicker, so their own velocity counts, sizes are smoothed and longer gaps are filled. */
+        UNSTEADY,
+        /** The objects look alike and touch, so positions decide their identities, and several may share a mask. */
+        LOOK_ALIKE,
+        /** Many masks show no object, and their scores do not say which, so {@link TrackEvidence} judges whole tracks. */
+        CLUTTERED,
+        /** The user has given the objects, so no mask or track is dropped, and no gap is filled. */
+        GIVEN,
+        /** The masks have their identities within each window, so they only need {@link WindowJoining}. */
+        IDENTIFIED
     }
 
-    private static TrackingRules of(Input input) {
-        return new TrackingRules(input, 1, Parts.SEPARATE, 0, CONFIDENT, /* detections= */ false);
+    public TrackingRules {
+        // The order is part of the key.
+        properties = Sets.immutableEnumSet(properties);
     }
 
-    /** @param masks whether the detector gives masks, and not only boxes */
+    private static TrackingRules of(Property... properties) {
+        return new TrackingRules(Set.of(properties), 1, Parts.SEPARATE, 0, CONFIDENT, /* detections= */ false);
+    }
+
+    /** @param masks whether the detector gives masks, and not only boxes, of which SAM makes the masks */
     public static TrackingRules ofDetector(boolean masks, double minScore) {
-        return of(masks ? Input.DETECTED_MASKS : Input.DETECTED_BOXES).keepingDetections(minScore);
+        return (masks ? DETECTED_MASKS : of(Property.SPARSE, Property.TIMED_GAPS)).keepingDetections(minScore);
     }
 
     public static TrackingRules ofTracker(double minScore) {
-        return of(Input.TRACKED).keepingDetections(minScore);
+        return of(Property.SPARSE, Property.IDENTIFIED).keepingDetections(minScore);
     }
 
     /** The confidence that a quality score stands for, on a scale on which a detector's minimum score is one half. */
@@ -104,30 +109,29 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count,
     }
 
     public TrackingRules joiningParts() {
-        return new TrackingRules(input, scorePower, Parts.OCCLUDED, count, confident, detections);
+        return new TrackingRules(properties, scorePower, Parts.OCCLUDED, count, confident, detections);
     }
 
     public TrackingRules dividing() {
-        return new TrackingRules(input, scorePower, Parts.DIVIDED, count, confident, detections);
+        return new TrackingRules(properties, scorePower, Parts.DIVIDED, count, confident, detections);
     }
 
     public TrackingRules withScorePower(int power) {
-        return new TrackingRules(input, power, parts, count, confident, detections);
+        return new TrackingRules(properties, power, parts, count, confident, detections);
     }
 
     public TrackingRules counting(int individuals) {
-        return new TrackingRules(input, scorePower, parts, individuals, confident, detections);
+        return new TrackingRules(properties, scorePower, parts, individuals, confident, detections);
     }
 
     /** These rules for the results of a model, which reach the labels from a confidence on. */
     public TrackingRules keepingDetections(double minScore) {
-        return new TrackingRules(input, scorePower, parts, count, minScore, /* detections= */ true);
+        return new TrackingRules(properties, scorePower, parts, count, minScore, /* detections= */ true);
     }
 
     /** What the key of the matching has of these rules. The count is left to {@link ObjectCount#identity}. */
     String identity() {
-        String rules = counting(0).toString();
-        return UNKEYED.contains(rules) ? "" : " " + rules;
+        return counting(0).toString();
     }
 
     boolean joinsParts() {
@@ -140,12 +144,12 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count,
     }
 
     public boolean keyFrames() {
-        return input != Input.EVERY_FRAME;
+        return properties.contains(Property.SPARSE);
     }
 
     /** Whether the gaps of the settings count time, and not frames. */
     boolean linksByTime() {
-        return hasOwnMasks() || input == Input.DETECTED_BOXES;
+        return properties.contains(Property.TIMED_GAPS);
     }
 
     /** Whether no mask is divided into its distant parts. The masks of a CRF, and those that SAM makes of boxes, are not the model's own. */
@@ -159,7 +163,21 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count,
     }
 
     boolean hasOwnMasks() {
-        return input == Input.DETECTED_MASKS || input == Input.PROPAGATED;
+        return properties.contains(Property.WHOLE);
+    }
+
+    /** Whether a network finds the masks of each frame anew. */
+    public boolean detectsMasks() {
+        return hasOwnMasks() && !properties.contains(Property.PROPAGATED);
+    }
+
+    boolean hasIdentities() {
+        return properties.contains(Property.IDENTIFIED);
+    }
+
+    /** Whether a track needs a mask with the {@link #confident} score. */
+    boolean needsConfidentMask() {
+        return (keyFrames() || detections) && !prompts() && !needsEvidence();
     }
 
     boolean isConfident(FrameObject object) {
@@ -182,16 +200,16 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count,
     }
 
     public boolean individuals() {
-        return input == Input.INDIVIDUALS || needsEvidence();
+        return properties.contains(Property.LOOK_ALIKE);
     }
 
     boolean usesVelocity() {
-        return input == Input.SMALL_OBJECTS;
+        return properties.contains(Property.UNSTEADY);
     }
 
     /** A detector's tracks gain nothing by it in the street scenes, and their masks lose a little. */
     boolean smoothsExtents() {
-        return input == Input.SMALL_OBJECTS;
+        return properties.contains(Property.UNSTEADY);
     }
 
     /**
@@ -199,25 +217,23 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count,
      * or two, while it is still in view. Prompts say themselves where an object is hidden.
      */
     int longestFilled(MatchingConfig config) {
-        return switch (input) {
-            case PROMPTS -> 1;
-            case SMALL_OBJECTS -> 2 * config.maxGap();
-            case EVERY_FRAME, KEY_FRAMES, DETECTED_MASKS, DETECTED_BOXES, TRACKED, PROPAGATED, INDIVIDUALS, BLOBS ->
-                maxGap(config);
-        };
+        if (prompts()) {
+            return 1;
+        }
+        return properties.contains(Property.UNSTEADY) ? 2 * config.maxGap() : maxGap(config);
     }
 
     /** The most frames from one mask of an object to the next that are linked at once. */
     int maxGap(MatchingConfig config) {
-        return (input == Input.PROPAGATED ? KEY_FRAME_STEP : 1) * config.maxGap();
+        return (properties.contains(Property.PROPAGATED) ? KEY_FRAME_STEP : 1) * config.maxGap();
     }
 
     boolean needsEvidence() {
-        return input == Input.BLOBS;
+        return properties.contains(Property.CLUTTERED);
     }
 
     public boolean prompts() {
-        return input == Input.PROMPTS;
+        return properties.contains(Property.GIVEN);
     }
 
     /** The settings as the tracker gets them. Every prompt belongs to a track, however short that is. */
@@ -255,6 +271,6 @@ public record TrackingRules(Input input, int scorePower, Parts parts, int count,
 
     /** The frames in which one object may have two masks: between two key frames that the flow does not connect, it gets one from each. */
     int handover() {
-        return input == Input.PROPAGATED ? KEY_FRAME_STEP - 1 : 0;
+        return properties.contains(Property.PROPAGATED) ? KEY_FRAME_STEP - 1 : 0;
     }
 }

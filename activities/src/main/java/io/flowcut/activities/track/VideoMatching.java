@@ -83,7 +83,7 @@ public record VideoMatching(ArtifactStore store) {
                 () -> new VideoMotion(sources.coarseFlow().isEmpty() ? null : records(sources.coarseFlow()));
         return stored(video, key, () -> {
             View view = View.of(video, store);
-            if (rules.input() == TrackingRules.Input.TRACKED) {
+            if (rules.hasIdentities()) {
                 return joinWindows(video, view, sources, shots, config, rules, progress);
             }
             ObjectCount count = ObjectCount.of(rules.count(), video.view(), store);
@@ -129,16 +129,14 @@ public record VideoMatching(ArtifactStore store) {
 
     public static StepKey key(
             VideoInfo video, Sources sources, List<Integer> shots, MatchingConfig config, TrackingRules rules) {
-        StepKey key = StepKey.of(STEP, VERSION)
-                .input(digest(sources.masks()) + rules.identity())
+        return StepKey.of(STEP, VERSION)
+                .input(digest(sources.masks()))
+                .input(digest(sources.coarseFlow()))
+                .input(shots.toString())
+                .input(rules.identity())
                 .input(video.source().videoId())
                 .input(ObjectCount.identity(rules.count(), video))
                 .config(config);
-        // The keys of the default's masks already cover the flow and the shots. Those of a detector's or a model's do
-        // not.
-        return rules.identity().isEmpty()
-                ? key
-                : key.input(digest(sources.coarseFlow())).input(shots.toString());
     }
 
     private static String digest(List<Chunk> chunks) {

@@ -217,21 +217,21 @@ class SettingKeysTest {
     }
 
     @Test
-    void onlyTheTrackingRulesOfTheDefaultAreLeftOutOfTheKeyOfTheMatching() {
+    void theTrackingRulesArePartOfTheKeyOfTheMatching() {
         VideoInfo video = new FakeVideo(4).info();
         Function<TrackingRules, String> key = rules -> VideoMatching.key(
                         video, sources(List.of(), List.of()), List.of(0), MatchingConfig.DEFAULT, rules)
                 .hex();
-        List<TrackingRules> usual = List.of(MotionProposer.TRACKING, TrackingRules.SMALL_OBJECTS, TrackingRules.BLOBS);
         TrackingRules one = MotionProposer.TRACKING;
 
-        assertThat(usual).map(key).containsOnly(key.apply(one));
         assertThat(List.of(
                         one,
                         one.dividing(),
                         one.withScorePower(3),
                         one.keepingDetections(0.1),
                         one.keepingDetections(0.5),
+                        TrackingRules.SMALL_OBJECTS,
+                        TrackingRules.BLOBS,
                         TrackingRules.KEY_FRAMES))
                 .map(key)
                 .doesNotHaveDuplicates();

@@ -64,10 +64,17 @@ final class VideoLabelling {
         workflow.stage("chunks");
         // Shots are known once the objects were found.
         if (state.shots().isEmpty()) {
-            state = findObjects(inEveryFrameIfMasks(processChunks(state)));
+            state = processChunks(state);
+            state = inEveryFrameIfMasks(state);
+            state = findObjects(state);
             shown = Optional.of(state.plan());
         }
-        VideoResult video = match(makeMasks(findTracks(state.inParts() ? processParts(state) : state)));
+        if (state.inParts()) {
+            state = processParts(state);
+        }
+        state = findTracks(state);
+        state = makeMasks(state);
+        VideoResult video = match(state);
         return name(video, state).labelledBy(currentPlan());
     }
 
