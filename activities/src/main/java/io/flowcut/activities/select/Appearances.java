@@ -2,19 +2,21 @@ package io.flowcut.activities.select;
 
 import io.flowcut.activities.flow.Ramp;
 import io.flowcut.activities.image.FrameSize;
-import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.encoder.ObjectCrop;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork;
 import io.flowcut.activities.models.objectness.ObjectnessNetwork.Patches;
-import io.flowcut.activities.objects.BinaryMask;
-import io.flowcut.activities.objects.Rle;
+import io.flowcut.activities.select.Scan.MovingObject;
+import io.flowcut.activities.select.UsualMotion.Weighted;
+import io.flowcut.workflows.video.Box;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Describes a scene, or the object that moves in it, by the mean of DINOv2 tokens. The network sees few patches, since its time grows with their number. */
+/** Describes a scene, or the objects that move in it, by the mean of DINOv2 tokens. The network sees few patches, since its time grows with their number. */
 record Appearances(ObjectnessNetwork network) {
     private static final int OBJECT_PATCHES = 6;
     private static final FrameSize SCENE_PATCHES = new FrameSize(6, 4);
@@ -22,18 +24,8 @@ record Appearances(ObjectnessNetwork network) {
     /** The weight of a patch without objectness, to which its objectness is added. */
     private static final float BACKGROUND = 0.1f;
 
-    /** Moving cells form a region where their blurred map is above a level. */
-    private static final double BLUR = 1.2;
-
-    private static final double INSIDE = 0.12;
-
     /** If known objects have more than this share of a region's motion, the rest is taken for their shadows and reflections. */
     private static final double EXPLAINED = 0.5;
-
-    /** The moving cells that give half of the full activity. A moving camera needs more, since its maps have more errors. */
-    private static final double HALF_IF_FIXED = 3;
-
-    private static final double HALF_IF_MOVING = 20;
 
     /** The objectness up to which a region keeps only a share of its activity, as water and leaves do, and that from which it keeps all. */
     private static final double SURFACE = 0.1;
@@ -46,8 +38,16 @@ record Appearances(ObjectnessNetwork network) {
 
     private static final double KEPT_BY_UNKNOWN_OBJECT = 0.5;
 
-    /** @param activity as in {@link Scan.Sample} */
-    record MovingObject(float activity, Signature signature) {}
+    /** Between these values of objectness, a region is so surely an object that it counts although its camera shows such motion all the time. */
+    private static final double LIKELY = 0.55;
+
+    private static final double SURE = 0.75;
+
+    /** The regions of a frame that the network sees at most. */
+    private static final int MOST_OBJECTS = 3;
+
+    /** A region is taken for a part of an object if it meets that object's box, grown by this share. */
+    private static final double PARTS = 0.15;
 
     /** Objects weigh more than the background, so that a scene is also told by what stands in it. */
     Signature ofScene(RgbImage frame) {
@@ -56,66 +56,60 @@ record Appearances(ObjectnessNetwork network) {
         return mean(network.encode(List.of(frame), SCENE_PATCHES.height(), SCENE_PATCHES.width()), weights);
     }
 
-    /** The largest region that moves. It is empty, and the network does not run, if that is too small to make a sample active. */
-    Optional<MovingObject> ofMotion(RgbImage frame, MotionMap motion) {
-        return ofMotion(frame, motion, new BitSet());
+    /**
+     * The objects that move in a frame, the most active one first. The network does not run if there is no region.
+     *
+     * @param regions as {@link UsualMotion#regions} has them
+     */
+    List<MovingObject> ofMotion(RgbImage frame, List<Weighted> regions) {
+        List<MovingObject> objects = new ArrayList<>();
+        List<Box> boxes = new ArrayList<>();
+        for (Weighted one : regions) {
+            if (objects.size() == MOST_OBJECTS || (!objects.isEmpty() && one.activity() < Scan.Sample.ACTIVE)) {
+                break;
+            }
+            Box box = one.region().mask().box();
+            if (boxes.stream().noneMatch(box::meets)) {
+                objects.add(describe(frame, one));
+                boxes.add(box.grown(PARTS));
+            }
+        }
+        objects.sort(Comparator.comparingDouble(MovingObject::activity).reversed());
+        return List.copyOf(objects);
     }
 
-    /** @param explained cells that show known objects. A region that has much of its motion there does not count */
+    /**
+     * The largest region that moves and is not known. It is empty, and the network does not run, if that is too small to make a sample active.
+     *
+     * @param explained cells that show known objects. A region that has much of its motion there does not count
+     */
     Optional<MovingObject> ofMotion(RgbImage frame, MotionMap motion, BitSet explained) {
-        BinaryMask region = largestRegion(motion, explained);
-        double cells = 0;
-        for (int i = 0; i < motion.values().length; i++) {
-            cells += region.pixels()[i] * motion.values()[i];
-        }
-        double size = cells / (cells + (motion.fixedCamera() ? HALF_IF_FIXED : HALF_IF_MOVING));
-        if (size < Scan.Sample.ACTIVE) {
-            return Optional.empty();
-        }
-        Rle mask = Rle.encode(region);
-        ObjectCrop crop = ObjectCrop.of(frame, mask);
+        return MotionRegion.of(motion).stream()
+                .filter(region -> region.where(explained::get).motion() <= EXPLAINED * region.motion())
+                .map(region -> region.where(cell -> !explained.get(cell)))
+                .max(Comparator.comparingDouble(MotionRegion::motion))
+                .filter(region -> region.size() >= Scan.Sample.ACTIVE)
+                .map(region -> describe(frame, new Weighted(region, 1, 1)));
+    }
+
+    private MovingObject describe(RgbImage frame, Weighted weighted) {
+        MotionRegion region = weighted.region();
+        ObjectCrop crop = ObjectCrop.of(frame, region.mask());
         Patches patches = network.encode(List.of(crop.faded()), OBJECT_PATCHES, OBJECT_PATCHES);
         float[] coverage = crop.coverage(OBJECT_PATCHES);
         double covered = 0;
-        double objectness = 0;
+        double sum = 0;
         for (int i = 0; i < coverage.length; i++) {
             covered += coverage[i];
-            objectness += coverage[i] * patches.objectness().values()[i];
+            sum += coverage[i] * patches.objectness().values()[i];
         }
-        boolean compact = motion.fixedCamera() && mask.area() < COMPACT * motion.values().length;
+        double objectness = sum / covered;
+        MotionMap map = region.map();
+        boolean compact = map.fixedCamera() && region.cells().length < COMPACT * map.values().length;
         double least = compact ? KEPT_BY_UNKNOWN_OBJECT : KEPT_BY_SURFACE;
-        double kept = least + (1 - least) * Ramp.of(objectness / covered, SURFACE, OBJECT);
-        return Optional.of(new MovingObject((float) (size * kept), mean(patches, coverage)));
-    }
-
-    private static BinaryMask largestRegion(MotionMap motion, BitSet explained) {
-        int width = motion.grid().width();
-        int height = motion.grid().height();
-        float[] blurred = PlaneFilter.blur(motion.values(), width, height, 1, BLUR);
-        BinaryMask mask = BinaryMask.empty(width, height);
-        for (int i = 0; i < blurred.length; i++) {
-            mask.pixels()[i] = (byte) (blurred[i] > INSIDE ? 1 : 0);
-        }
-        int[] regions = PlaneFilter.regions(mask.pixels(), width, height);
-        float[] sums = new float[regions.length + 1];
-        float[] known = new float[sums.length];
-        float[] all = new float[sums.length];
-        for (int i = 0; !explained.isEmpty() && i < regions.length; i++) {
-            all[regions[i]] += motion.values()[i];
-            known[regions[i]] += explained.get(i) ? motion.values()[i] : 0;
-        }
-        int largest = 0;
-        for (int i = 0; i < regions.length; i++) {
-            if (explained.get(i) || known[regions[i]] > EXPLAINED * all[regions[i]]) {
-                mask.pixels()[i] = 0;
-            }
-            sums[regions[i]] += mask.pixels()[i] * motion.values()[i];
-            largest = sums[regions[i]] > sums[largest] ? regions[i] : largest;
-        }
-        for (int i = 0; i < regions.length; i++) {
-            mask.pixels()[i] = regions[i] == largest ? mask.pixels()[i] : 0;
-        }
-        return mask;
+        double kept = least + (1 - least) * Ramp.of(objectness, SURFACE, OBJECT);
+        double counted = weighted.unusual() + (1 - weighted.unusual()) * Ramp.of(objectness, LIKELY, SURE);
+        return new MovingObject((float) (region.size() * weighted.solid() * kept * counted), mean(patches, coverage));
     }
 
     private static Signature mean(Patches patches, float[] weights) {

@@ -2,13 +2,14 @@ package io.flowcut.activities.select;
 
 import io.flowcut.activities.select.ClipChoice.Clip;
 import io.flowcut.activities.select.ClipChoice.Reason;
+import io.flowcut.activities.select.Scan.MovingObject;
 import io.flowcut.workflows.video.FrameRange;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * A clip that may be chosen. There is one for every few seconds of all footage, so it holds no more than it must.
  *
- * @param object the appearance of what moves in it; null if it is empty
+ * @param objects what moves in it, each with its mean activity
  */
 record Candidate(
         int recording,
@@ -18,7 +19,7 @@ record Candidate(
         int endFrame,
         int bestFrame,
         float activity,
-        @Nullable Signature object,
+        List<MovingObject> objects,
         Signature scene) {
 
     double middle() {

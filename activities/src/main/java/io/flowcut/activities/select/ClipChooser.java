@@ -1,14 +1,18 @@
 package io.flowcut.activities.select;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import io.flowcut.activities.base.storage.SignOfLife;
+import io.flowcut.activities.flow.Ramp;
 import io.flowcut.activities.select.ClipChoice.Clip;
 import io.flowcut.activities.select.ClipChoice.Reason;
 import io.flowcut.activities.select.ClipChoice.Recording;
+import io.flowcut.activities.select.Scan.MovingObject;
 import io.flowcut.activities.select.Scan.Sample;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -18,9 +22,9 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the clips that show the most different things: first moving objects, then scenes, and when nothing new is left, clips that are spread over
@@ -39,6 +43,14 @@ public final class ClipChooser {
     /** A clip whose activity times its distance is below this shows too little, or too little that is new, to come before other scenes. */
     private static final double LEAST_GAIN = 0.1;
 
+    /** The share of its gain that an object adds to a clip which has a better one. */
+    private static final double FURTHER_OBJECT = 0.5;
+
+    /** Within so many seconds of a chosen clip, an object that seems new is often the same one from another side. Next to that clip, it keeps a share of its gain. */
+    private static final double SAME_VISIT = 10;
+
+    private static final double NEXT_TO_A_CLIP = 0.4;
+
     /** A clip with a weaker sign of an error, or one that repeats so many earlier clips, does not come before new objects. */
     private static final double LEAST_ERROR = 0.02;
 
@@ -54,6 +66,10 @@ public final class ClipChooser {
     private final double seconds;
     private final List<Recording> recordings = new ArrayList<>();
     private final List<Candidate> candidates = new ArrayList<>();
+
+    /** They are offered only if all footage is blank, which may then be a plain scene and no fault. */
+    private final List<Candidate> blank = new ArrayList<>();
+
     /** By the indices of their candidates. */
     private final Map<Integer, LikelyError> errors = new HashMap<>();
 
@@ -70,9 +86,15 @@ public final class ClipChooser {
 
     /** A candidate in the queue. Its gain is an upper bound, since it only falls as clips are chosen. */
     private static final class Offer implements Comparable<Offer> {
+        private static final double[] NOT_COMPARED = {};
+
         final int index;
         double gain = Double.POSITIVE_INFINITY;
+
+        /** The novelty of its error, or else the distances of its objects or its scene. */
         double distance = 1;
+
+        double[] distances = NOT_COMPARED;
         int compared;
 
         Offer(int index) {
@@ -98,7 +120,7 @@ public final class ClipChooser {
     public void avoid(String name, double start, double end, List<Sample> samples) {
         avoided.computeIfAbsent(name, any -> TreeRangeSet.create()).add(Range.closedOpen(start, end));
         for (Sample sample : samples) {
-            sample.object().filter(any -> sample.isActive()).ifPresent(object -> remember(objects, object));
+            sample.activeObjects().forEach(object -> remember(objects, object.signature()));
             remember(scenes, sample.scene());
         }
     }
@@ -125,7 +147,11 @@ public final class ClipChooser {
         double shortest = Math.min(SHORTEST_SHOT, Math.min(seconds, longest / 2));
         for (Scan.Shot shot : scan.shots()) {
             if (shot.end() - shot.start() >= shortest) {
-                candidates.addAll(new ShotTiling(recordings.size(), shot, seconds, taken).process());
+                Supplier<ShotTiling> tiling = () -> new ShotTiling(recordings.size(), shot, seconds, taken);
+                candidates.addAll(tiling.get().process(/* withBlankTimes= */ false));
+                if (candidates.isEmpty()) {
+                    blank.addAll(tiling.get().process(/* withBlankTimes= */ true));
+                }
             }
         }
         IntStream.range(first, candidates.size())
@@ -138,23 +164,40 @@ public final class ClipChooser {
 
     /** Chooses so many clips, or all that the footage has room for. */
     public ClipChoice choose(int count) {
+        if (candidates.isEmpty()) {
+            candidates.addAll(blank);
+        }
         thin(objects);
         thin(scenes);
         chooseBy(count, this::gainOfError, this::takeError);
-        chooseFor(Reason.NEW_OBJECT, count, offer -> {
-            Candidate one = candidates.get(offer.index);
-            double gain = one.activity() * novelty(offer, one.object(), objects, OTHER_OBJECT);
-            return gain < LEAST_GAIN ? 0 : gain;
+        chooseFor(Reason.NEW_OBJECT, count, this::gainOfObjects);
+        chooseFor(Reason.NEW_SCENE, count, offer -> {
+            double distance =
+                    distances(offer, List.of(candidates.get(offer.index).scene()), scenes)[0];
+            return distance < OTHER_SCENE ? 0 : distance;
         });
-        chooseFor(
-                Reason.NEW_SCENE,
-                count,
-                offer -> novelty(offer, candidates.get(offer.index).scene(), scenes, OTHER_SCENE));
         chooseFor(Reason.SPREAD, count, offer -> {
             Candidate one = candidates.get(offer.index);
             return (EMPTY_WORTH + one.activity()) * timeToOthers(one);
         });
         return new ClipChoice(List.copyOf(clips), List.copyOf(recordings));
+    }
+
+    /** Each new object of a clip counts, so a busy passage comes before a quiet one. */
+    private double gainOfObjects(Offer offer) {
+        Candidate candidate = candidates.get(offer.index);
+        List<MovingObject> own = candidate.objects();
+        double[] distances = distances(offer, Lists.transform(own, MovingObject::signature), objects);
+        double sum = 0;
+        double best = 0;
+        for (int i = 0; i < distances.length; i++) {
+            double gain = distances[i] < OTHER_OBJECT ? 0 : own.get(i).activity() * distances[i];
+            sum += gain;
+            best = Math.max(best, gain);
+        }
+        double apart = Ramp.of(timeToNearest(candidate) - seconds, 0, SAME_VISIT);
+        double gain = (best + FURTHER_OBJECT * (sum - best)) * (NEXT_TO_A_CLIP + (1 - NEXT_TO_A_CLIP) * apart);
+        return best < LEAST_GAIN ? 0 : gain;
     }
 
     private double gainOfError(Offer offer) {
@@ -214,29 +257,39 @@ public final class ClipChooser {
     }
 
     /**
-     * The distance of an offer from what has been seen, or 0 if that is below a limit. The comparison pauses as soon as the distance falls, since most offers
-     * never return to the top of the queue.
+     * The distances of an offer's signatures from what has been seen. The comparison pauses as soon as its gain falls, since most offers never return to the
+     * top of the queue.
      */
-    private static double novelty(Offer offer, @Nullable Signature own, List<Signature> seen, double limit) {
-        if (own == null) {
-            return 0;
+    private static double[] distances(Offer offer, List<Signature> own, List<Signature> seen) {
+        if (offer.distances.length == 0) {
+            offer.distances = new double[own.size()];
+            Arrays.fill(offer.distances, 1);
         }
-        double before = offer.distance;
-        while (offer.compared < seen.size() && offer.distance == before) {
-            offer.distance = Math.min(before, own.distance(seen.get(offer.compared++)));
+        for (boolean fallen = own.isEmpty(); !fallen && offer.compared < seen.size(); offer.compared++) {
+            for (int i = 0; i < own.size(); i++) {
+                double distance = own.get(i).distance(seen.get(offer.compared));
+                // An object that has been seen adds nothing to the gain, however near it is.
+                fallen |= distance < offer.distances[i] && offer.distances[i] >= OTHER_OBJECT;
+                offer.distances[i] = Math.min(offer.distances[i], distance);
+            }
         }
-        return offer.distance < limit ? 0 : offer.distance;
+        return offer.distances;
     }
 
     /** The seconds to the nearest clip of its recording. The ends of the recording count at twice their distance, which makes the spacing even. */
     private double timeToOthers(Candidate candidate) {
         Recording recording = recordings.get(candidate.recording());
+        double time = candidate.middle();
+        return Math.min(2 * Math.min(time - recording.start(), recording.end() - time), timeToNearest(candidate));
+    }
+
+    /** The seconds from its middle to that of the nearest clip of its recording; infinite if there is none. */
+    private double timeToNearest(Candidate candidate) {
         NavigableSet<Double> others = times.get(candidate.recording());
         double time = candidate.middle();
-        double gap = 2 * Math.min(time - recording.start(), recording.end() - time);
-        Double earlier = others.floor(time);
-        Double later = others.ceiling(time);
-        return Math.min(gap, Math.min(earlier == null ? gap : time - earlier, later == null ? gap : later - time));
+        double earlier = Objects.requireNonNullElse(others.floor(time), Double.NEGATIVE_INFINITY);
+        double later = Objects.requireNonNullElse(others.ceiling(time), Double.POSITIVE_INFINITY);
+        return Math.min(time - earlier, later - time);
     }
 
     private void take(int index, Clip clip) {
@@ -245,8 +298,6 @@ public final class ClipChooser {
         clips.add(clip);
         times.get(candidate.recording()).add(candidate.middle());
         scenes.add(candidate.scene());
-        if (candidate.object() != null) {
-            objects.add(candidate.object());
-        }
+        candidate.objects().forEach(object -> objects.add(object.signature()));
     }
 }

@@ -48,6 +48,16 @@ record FramePair(RgbImage frame, RgbImage other) {
         return new FrameSize(Math.max(1, frame.width() / CELL), Math.max(1, frame.height() / CELL));
     }
 
+    /** The mean red, green and blue of each cell, in levels. */
+    static float[] colours(RgbImage frame) {
+        float[] levels = new float[frame.pixels().length];
+        for (int i = 0; i < levels.length; i++) {
+            levels[i] = frame.pixels()[i] & 0xff;
+        }
+        FrameSize grid = grid(frame);
+        return PlaneFilter.resize(levels, frame.width(), frame.height(), 3, grid.width(), grid.height());
+    }
+
     float[] difference() {
         return cells(PlaneFilter.difference(frame.pixels(), other.pixels()));
     }

@@ -10,7 +10,6 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * What {@link VideoScanner} saw in a video, or in a part of it. The few frames among which a cut was found belong to no shot.
@@ -18,22 +17,40 @@ import java.util.Optional;
  * @param shots in the order of time
  */
 public record Scan(List<Shot> shots) {
+    /** Marks a blank sample in the byte that counts its objects. */
+    private static final int BLANK = 0x40;
+
+    /** @param activity how surely it is an object, from 0 to 1 */
+    public record MovingObject(float activity, Signature signature) {
+        boolean isActive() {
+            return activity >= Sample.ACTIVE;
+        }
+    }
 
     /**
      * What is known of about one second.
      *
      * @param frame the frame that was looked at
      * @param seconds the time of that frame
-     * @param activity how surely an object moves in it, from 0 to 1
-     * @param object the appearance of that object; present in every active sample
+     * @param objects what moves in it, the most active one first
      * @param scene the appearance of the whole frame
+     * @param blank whether it has a {@link FrameFault} and no moving object
      */
-    public record Sample(int frame, double seconds, float activity, Optional<Signature> object, Signature scene) {
+    public record Sample(int frame, double seconds, List<MovingObject> objects, Signature scene, boolean blank) {
         /** The activity below which a sample counts as empty. */
         static final float ACTIVE = 0.2f;
 
+        /** How surely an object moves in it, from 0 to 1. */
+        public float activity() {
+            return objects.isEmpty() ? 0 : objects.getFirst().activity();
+        }
+
         public boolean isActive() {
-            return activity >= ACTIVE;
+            return activity() >= ACTIVE;
+        }
+
+        List<MovingObject> activeObjects() {
+            return objects.stream().filter(MovingObject::isActive).toList();
         }
     }
 
@@ -107,7 +124,7 @@ public record Scan(List<Shot> shots) {
         return between(Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY);
     }
 
-    /** The binary form, which belongs to {@link VideoScanner#VERSION}. */
+    /** The binary form, which belongs to {@link VideoScanner#VERSION}. That of version 3 is the same, with at most one object in a sample. */
     public byte[] encode() {
         return Deflated.encode(Deflated.FAST, out -> {
             out.writeInt(shots.size());
@@ -128,10 +145,13 @@ public record Scan(List<Shot> shots) {
         for (Sample sample : shot.samples) {
             out.writeInt(sample.frame);
             out.writeDouble(sample.seconds);
-            out.writeFloat(sample.activity);
-            out.writeBoolean(sample.object.isPresent());
-            if (sample.object.isPresent()) {
-                sample.object.get().write(out);
+            out.writeFloat(sample.activity());
+            out.writeByte(sample.objects.size() | (sample.blank ? BLANK : 0));
+            for (int i = 0; i < sample.objects.size(); i++) {
+                if (i > 0) {
+                    out.writeFloat(sample.objects.get(i).activity);
+                }
+                sample.objects.get(i).signature.write(out);
             }
             out.writeBoolean(sample.scene.equals(scene));
             if (!sample.scene.equals(scene)) {
@@ -159,9 +179,13 @@ public record Scan(List<Shot> shots) {
             int frame = in.readInt();
             double seconds = in.readDouble();
             float activity = in.readFloat();
-            Optional<Signature> object = in.readBoolean() ? Optional.of(Signature.read(in)) : Optional.empty();
+            int count = in.readByte();
+            List<MovingObject> objects = new ArrayList<>();
+            for (int i = 0; i < (count & ~BLANK); i++) {
+                objects.add(new MovingObject(i == 0 ? activity : in.readFloat(), Signature.read(in)));
+            }
             Signature scene = in.readBoolean() ? samples.getLast().scene : Signature.read(in);
-            samples.add(new Sample(frame, seconds, activity, object, scene));
+            samples.add(new Sample(frame, seconds, List.copyOf(objects), scene, (count & BLANK) != 0));
         }
         return samples;
     }

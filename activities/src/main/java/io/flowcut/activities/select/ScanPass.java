@@ -1,11 +1,12 @@
 package io.flowcut.activities.select;
 
+import com.google.common.collect.Lists;
 import io.flowcut.activities.base.step.StepProgress;
 import io.flowcut.activities.flow.CoarseFlow;
 import io.flowcut.activities.flow.DisFlow;
 import io.flowcut.activities.flow.FlowPair;
+import io.flowcut.activities.flow.Median;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.select.Appearances.MovingObject;
 import io.flowcut.activities.select.Scan.Sample;
 import io.flowcut.activities.select.Scan.Shot;
 import io.flowcut.activities.shots.FrameTokens;
@@ -19,7 +20,9 @@ import io.flowcut.workflows.video.FrameRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +53,9 @@ final class ScanPass implements AutoCloseable {
     private static final double SOME = 0.03;
     private static final int SAMPLES_A_SCENE = 3;
 
+    /** The clock has jumped between two glances that are so many times further apart than usual. */
+    private static final double JUMP = 300;
+
     private final FrameSource source;
     private final IntToDoubleFunction seconds;
     private final int length;
@@ -62,11 +68,11 @@ final class ScanPass implements AutoCloseable {
     private final TreeMap<Integer, RgbImage> recent = new TreeMap<>();
 
     private final int[] glances;
-    private final List<Sample> samples = new ArrayList<>();
+    private final SampleQueue queue;
     private @Nullable Scene scene;
 
     /** @param sample the index of the sample in which it was described */
-    private record Scene(Signature signature, FrameTokens colours, int sample) {}
+    private record Scene(Signature signature, FrameTokens colours, FrameFault fault, int sample) {}
 
     ScanPass(FrameSource source, IntToDoubleFunction seconds, int length, FrameRange part, Appearances appearances) {
         this.source = source;
@@ -75,6 +81,7 @@ final class ScanPass implements AutoCloseable {
         this.part = part;
         this.appearances = appearances;
         glances = glances();
+        queue = new SampleQueue(appearances);
     }
 
     /** They include the frame after the part, or else the last one of the video, so that no cut escapes them. */
@@ -108,7 +115,7 @@ final class ScanPass implements AutoCloseable {
         FrameTokens colours = TokensStep.coloursOf(read(glances[0]));
         for (int i = 0; i < glances.length; i++) {
             if (i < inPart && seconds.applyAsDouble(glances[i]) >= due) {
-                samples.add(sample(i, colours));
+                sample(i, colours);
                 due = seconds.applyAsDouble(glances[i]) + SAMPLE;
                 progress.finished(glances[i] - part.first());
             }
@@ -128,8 +135,20 @@ final class ScanPass implements AutoCloseable {
             recent.headMap(glances[i]).clear();
             colours = later;
         }
+        List<Sample> samples = queue.finish();
         progress.finished(part.size());
-        return shots(changes.finish());
+        return shots(withClockJumps(changes.finish()), samples);
+    }
+
+    /** A recording that pauses, or whose clock is set, begins a new shot. */
+    private List<Integer> withClockJumps(List<Integer> firsts) {
+        double[] steps = IntStream.range(1, glances.length)
+                .mapToDouble(i -> seconds.applyAsDouble(glances[i]) - seconds.applyAsDouble(glances[i - 1]))
+                .toArray();
+        double usual = steps.length == 0 ? 0 : Median.of(steps);
+        SortedSet<Integer> all = new TreeSet<>(firsts);
+        IntStream.range(0, steps.length).filter(i -> steps[i] > JUMP * usual).forEach(i -> all.add(i + 1));
+        return List.copyOf(all);
     }
 
     private RgbImage read(int frame) {
@@ -148,18 +167,21 @@ final class ScanPass implements AutoCloseable {
         return new int[] {Math.max(glance(index - 1), frame - step), Math.min(glance(index + 1), frame + step)};
     }
 
-    private Sample sample(int index, FrameTokens colours) {
+    private void sample(int index, FrameTokens colours) {
         int frame = glances[index];
         RgbImage image = read(frame);
         List<RgbImage> near = others(frame, flowFrames(index));
         List<RgbImage> far = others(frame, glance(index - 1), glance(index + 1));
-        Optional<MovingObject> object = appearances.ofMotion(image, MotionMap.of(image, near, far, flow));
-        return new Sample(
-                frame,
-                seconds.applyAsDouble(frame),
-                object.map(MovingObject::activity).orElse(0f),
-                object.map(MovingObject::signature),
-                scene(image, colours));
+        MotionMap motion = MotionMap.of(image, near, far, flow);
+        List<FramePair> pairs =
+                Lists.transform(motion.fixedCamera() ? far : near, other -> FramePair.inEqualLight(image, other));
+        MotionTexture.Changes changes = MotionTexture.Changes.of(motion, List.copyOf(pairs));
+        float[] cells = FramePair.colours(image);
+        FrameFault fault = FrameFault.of(image, cells);
+        double time = seconds.applyAsDouble(frame);
+        queue.add(
+                new SampleQueue.Measured(frame, time, image, motion, changes, scene(image, colours, fault), fault),
+                cells);
     }
 
     private List<RgbImage> others(int own, int... frames) {
@@ -169,11 +191,12 @@ final class ScanPass implements AutoCloseable {
                 .toList();
     }
 
-    private Signature scene(RgbImage image, FrameTokens colours) {
+    private Signature scene(RgbImage image, FrameTokens colours, FrameFault fault) {
         if (scene == null
+                || scene.fault != fault
                 || changedShare(scene.colours, colours)
-                        > (samples.size() - scene.sample < SAMPLES_A_SCENE ? MOST : SOME)) {
-            scene = new Scene(appearances.ofScene(image), colours, samples.size());
+                        > (queue.size() - scene.sample < SAMPLES_A_SCENE ? MOST : SOME)) {
+            scene = new Scene(appearances.ofScene(image), colours, fault, queue.size());
         }
         return scene.signature;
     }
@@ -195,18 +218,18 @@ final class ScanPass implements AutoCloseable {
      *
      * @param firsts the first glance of each shot
      */
-    private Scan shots(List<Integer> firsts) {
+    private Scan shots(List<Integer> firsts, List<Sample> samples) {
         List<Shot> shots = new ArrayList<>();
         for (int i = 0; i < firsts.size(); i++) {
             int first = glances[firsts.get(i)];
             int last = glances[(i + 1 < firsts.size() ? firsts.get(i + 1) : glances.length) - 1];
-            List<Sample> own = samples.subList(samplesBefore(first), samplesBefore(last + 1));
+            List<Sample> own = samples.subList(before(first, samples), before(last + 1, samples));
             if (!own.isEmpty()) {
                 FrameRange frames = new FrameRange(first, Math.min(part.end(), last + 1));
                 shots.add(new Shot(
                         frames,
                         seconds.applyAsDouble(first),
-                        startOf(frames.end()),
+                        endOf(frames.end() - 1),
                         last >= part.end(),
                         List.copyOf(own)));
             }
@@ -214,17 +237,16 @@ final class ScanPass implements AutoCloseable {
         return new Scan(shots);
     }
 
-    private int samplesBefore(int frame) {
+    private static int before(int frame, List<Sample> samples) {
         return Bisection.count(samples.size(), i -> samples.get(i).frame() < frame);
     }
 
-    /** The time of a frame. The last frame of a video is taken to last as long as the one before it. */
-    private double startOf(int frame) {
-        if (frame < length) {
-            return seconds.applyAsDouble(frame);
-        }
-        double last = seconds.applyAsDouble(length - 1);
-        return last + (length > 1 ? last - seconds.applyAsDouble(length - 2) : 1 / VideoIndex.USUAL_RATE);
+    /** The time at which a frame ends. The last frame of a video, and one before a jump of the clock, is taken to last as long as the one before it. */
+    private double endOf(int frame) {
+        double start = seconds.applyAsDouble(frame);
+        double duration = frame > 0 ? start - seconds.applyAsDouble(frame - 1) : 1 / VideoIndex.USUAL_RATE;
+        double next = frame + 1 < length ? seconds.applyAsDouble(frame + 1) : Double.POSITIVE_INFINITY;
+        return next - start > JUMP * Math.max(GLANCE, duration) ? start + duration : next;
     }
 
     @Override

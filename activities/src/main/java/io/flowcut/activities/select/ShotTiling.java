@@ -3,17 +3,22 @@ package io.flowcut.activities.select;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import io.flowcut.activities.select.Scan.MovingObject;
 import io.flowcut.activities.select.Scan.Sample;
 import io.flowcut.activities.select.Scan.Shot;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Divides a shot into candidates that do not overlap. The most active times get theirs first, with the action in the middle, and further candidates fill
- * the time between them.
+ * the time between them, unless the frames are blank.
  */
 final class ShotTiling {
     /** Times that differ by less than this are equal but for rounding. */
@@ -41,7 +46,7 @@ final class ShotTiling {
     }
 
     /** The candidates in the order of time. */
-    List<Candidate> process() {
+    List<Candidate> process(boolean withBlankTimes) {
         for (Peak peak : peaks()) {
             Range<Double> gap = free.rangeContaining(peak.seconds);
             if (gap != null && gap.upperEndpoint() - gap.lowerEndpoint() >= length - ROUNDING) {
@@ -50,19 +55,38 @@ final class ShotTiling {
                 take(start, Math.min(gap.upperEndpoint(), start + length));
             }
         }
+        if (!withBlankTimes) {
+            removeBlankTimes();
+        }
         for (Range<Double> gap : List.copyOf(free.asRanges())) {
             double start = gap.lowerEndpoint();
-            while (gap.upperEndpoint() - start > length / 2) {
-                double end = Math.min(gap.upperEndpoint(), start + length);
-                take(start, end);
-                start = end;
+            // Only times with a sample give a candidate, and a time-lapse video has few of them.
+            for (Sample sample : shot.between(start, gap.upperEndpoint())) {
+                start += length * Math.max(0, Math.floor((sample.seconds() - start) / length));
+                if (sample.seconds() >= start - ROUNDING && gap.upperEndpoint() - start > length / 2) {
+                    double end = Math.min(gap.upperEndpoint(), start + length);
+                    take(start, end);
+                    start = end;
+                }
             }
         }
         candidates.sort(Comparator.comparingDouble(Candidate::start));
         return candidates;
     }
 
-    /** For each active sample, the sum and the centre of the activity around it. The highest sum comes first. */
+    /** A fault may have begun just after the sample before a blank one, and may last until just before the next. */
+    private void removeBlankTimes() {
+        List<Sample> samples = shot.samples();
+        for (int i = 0; i < samples.size(); i++) {
+            if (samples.get(i).blank()) {
+                double from = i > 0 ? samples.get(i - 1).seconds() : shot.start();
+                free.remove(Range.closedOpen(
+                        from, i + 1 < samples.size() ? samples.get(i + 1).seconds() : shot.end()));
+            }
+        }
+    }
+
+    /** For each active sample, the sum and the centre of the activity of all objects around it. The highest sum comes first. */
     private List<Peak> peaks() {
         List<Peak> peaks = new ArrayList<>();
         for (Sample sample : shot.samples()) {
@@ -70,8 +94,11 @@ final class ShotTiling {
                 double sum = 0;
                 double moment = 0;
                 for (Sample near : shot.between(sample.seconds() - length / 2, sample.seconds() + length / 2)) {
-                    sum += near.activity();
-                    moment += near.activity() * (near.seconds() - sample.seconds());
+                    double activity = near.objects().stream()
+                            .mapToDouble(MovingObject::activity)
+                            .sum();
+                    sum += activity;
+                    moment += activity * (near.seconds() - sample.seconds());
                 }
                 peaks.add(new Peak(sample.seconds() + moment / sum, sum));
             }
@@ -98,19 +125,38 @@ final class ShotTiling {
                 endFrame,
                 best.frame(),
                 (float) activity,
-                object(samples),
+                objects(samples),
                 best.scene()));
     }
 
-    /** The mean of an object's views tells its kind much better than any one of them. */
-    private static @Nullable Signature object(List<Sample> samples) {
-        List<Sample> active = samples.stream().filter(Sample::isActive).toList();
-        return active.isEmpty()
-                ? null
-                : Signature.mean(
-                        active.stream()
-                                .map(sample -> sample.object().orElseThrow())
-                                .toList(),
-                        active.stream().mapToDouble(Sample::activity).toArray());
+    /**
+     * The objects of some samples. The busiest sample says how many there are, and each view in another sample goes to the one that it is most like. The mean of
+     * an object's views tells its kind much better than any one of them.
+     */
+    private static List<MovingObject> objects(List<Sample> samples) {
+        List<List<MovingObject>> views =
+                samples.stream().map(Sample::activeObjects).toList();
+        List<MovingObject> seeds = Collections.max(views, Comparator.comparingInt(List::size));
+        List<List<MovingObject>> objects = seeds.stream()
+                .<List<MovingObject>>map(seed -> new ArrayList<>())
+                .toList();
+        for (List<MovingObject> ofSample : views) {
+            Set<Integer> open = IntStream.range(0, seeds.size()).boxed().collect(Collectors.toCollection(TreeSet::new));
+            for (MovingObject view : ofSample) {
+                Integer nearest = Collections.min(
+                        open,
+                        Comparator.comparingDouble(i -> seeds.get(i).signature().distance(view.signature())));
+                open.remove(nearest);
+                objects.get(nearest).add(view);
+            }
+        }
+        return objects.stream().map(one -> mean(one, samples.size())).toList();
+    }
+
+    private static MovingObject mean(List<MovingObject> views, int samples) {
+        double[] weights = views.stream().mapToDouble(MovingObject::activity).toArray();
+        return new MovingObject(
+                (float) (Arrays.stream(weights).sum() / samples),
+                Signature.mean(views.stream().map(MovingObject::signature).toList(), weights));
     }
 }

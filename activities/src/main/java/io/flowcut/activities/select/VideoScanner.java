@@ -9,11 +9,15 @@ import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 
 /** Scans parts of videos, each by a {@link ScanPass}. Thread-safe. */
 public final class VideoScanner {
     /** Raise this when a scan or its binary form changes. */
-    public static final int VERSION = 3;
+    public static final int VERSION = 4;
+
+    /** The earliest version whose scans can be decoded, and whose signatures can be compared with today's. */
+    private static final int COMPARABLE = 3;
 
     /** The longer side, in pixels, at which the frames are to be opened. */
     public static final int SIDE = 320;
@@ -30,7 +34,17 @@ public final class VideoScanner {
 
     /** The identity of the method, to which the caller adds the video and the part. */
     public static StepKey key() {
-        return StepKey.of("scan", VERSION).input(ShippedModel.OBJECTNESS.use().sha256());
+        return key(VERSION);
+    }
+
+    private static StepKey key(int version) {
+        return StepKey.of("scan", version).input(ShippedModel.OBJECTNESS.use().sha256());
+    }
+
+    /** Whether new footage can be compared with a scan by the method of some {@link #key}. A video that has expired cannot be scanned again. */
+    public static boolean isComparable(String key) {
+        return IntStream.rangeClosed(COMPARABLE, VERSION)
+                .anyMatch(version -> key(version).hex().equals(key));
     }
 
     /**

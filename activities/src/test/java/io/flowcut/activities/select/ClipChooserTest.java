@@ -11,9 +11,10 @@ import io.flowcut.activities.select.ClipChoice.Clip;
 import io.flowcut.workflows.video.FrameRange;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ClipChooserTest {
     private final ClipChooser chooser = new ClipChooser(3);
@@ -80,7 +81,8 @@ class ClipChooserTest {
 
     @Test
     void aFewFramesBetweenTwoCutsAreAClipOnlyIfTheirRecordingHasNothingElse() {
-        Scan.Sample active = new Scan.Sample(0, 0, 1, Optional.of(Scans.signature(3)), Scans.signature(2));
+        Scan.Sample active =
+                new Scan.Sample(0, 0, List.of(new Scan.MovingObject(1, Scans.signature(3))), Scans.signature(2), false);
         Scan.Shot glimpse = new Scan.Shot(new FrameRange(0, 2), 0, 0.08, false, List.of(active));
         chooser.add("film", new Scan(List.of(glimpse, Scans.shot(1, 4, Scans.signature(1), second -> null))));
         chooser.add("glimpse", new Scan(List.of(glimpse)));
@@ -88,6 +90,60 @@ class ClipChooserTest {
         assertThat(chooser.choose(5).clips())
                 .extracting(Clip::recording, Clip::frames)
                 .containsExactlyInAnyOrder(tuple(0, new FrameRange(25, 100)), tuple(1, new FrameRange(0, 2)));
+    }
+
+    @Test
+    void aBlankTimeIsNeitherASceneNorAClipThatIsSpreadOverTime() {
+        chooser.add("gate", Scans.of(1, "......####......"));
+        chooser.add("dead camera", Scans.of(2, "#".repeat(20)));
+
+        assertThat(chooser.choose(100).clips())
+                .isNotEmpty()
+                .allMatch(clip -> clip.recording() == 0 && (clip.end() <= 6 || clip.start() >= 10));
+    }
+
+    @Test
+    void footageThatIsAllBlankStillGivesClips() {
+        chooser.add("dish", Scans.of(1, "######"));
+
+        assertThat(chooser.choose(5).clips()).hasSize(2);
+    }
+
+    @Test
+    void aBriefObjectBeforeAPlainBackgroundIsStillAClip() {
+        chooser.add("sky", Scans.of(1, "#####a#####"));
+
+        assertThat(chooser.choose(100).clips()).extracting(Clip::bestFrame).containsExactly(135);
+    }
+
+    @Test
+    void aSmallerObjectBesideAKnownOneIsNewAndABusyClipComesFirst() {
+        chooser.add("meadow", Scans.of(1, "a".repeat(60), ".".repeat(40) + "bbb", ".".repeat(20) + "c".repeat(3)));
+
+        List<Clip> clips = chooser.choose(3).clips();
+
+        assertThat(clips).extracting(Clip::reason).containsExactly(NEW_OBJECT, NEW_OBJECT, SPREAD);
+        assertThat(clips.subList(0, 2))
+                .extracting(clip -> Math.round(clip.start()))
+                .containsExactlyInAnyOrder(20L, 40L);
+    }
+
+    @Test
+    void anObjectJustAfterAChosenOneComesAfterThoseOfOtherTimes() {
+        chooser.add("gate", Scans.of(1, "aaa.bbb" + ".".repeat(30) + "ccc"));
+
+        assertThat(chooser.choose(2).clips()).anyMatch(clip -> clip.start() > 30);
+    }
+
+    @Test
+    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void theTimeOfAChoiceFollowsFromTheSamplesAndNotFromTheirTimes() {
+        List<Scan.Sample> samples = Stream.of(0, 3, 4)
+                .map(i -> new Scan.Sample(25 * i, i < 4 ? i : 1e12, List.of(), Scans.signature(1), false))
+                .toList();
+        chooser.add("years", new Scan(List.of(new Scan.Shot(new FrameRange(0, 175), 0, 1e12 + 3, false, samples))));
+
+        assertThat(chooser.choose(5).clips()).extracting(Clip::bestFrame).containsExactlyInAnyOrder(0, 100);
     }
 
     @Test

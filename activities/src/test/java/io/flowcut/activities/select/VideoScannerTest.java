@@ -3,7 +3,10 @@ package io.flowcut.activities.select;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.base.step.StepProgress;
+import io.flowcut.activities.base.storage.Deflated;
+import io.flowcut.activities.base.storage.StepKey;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.models.store.ShippedModel;
 import io.flowcut.activities.select.Scan.Sample;
 import io.flowcut.activities.select.Scan.Shot;
 import io.flowcut.activities.testing.Runtimes;
@@ -101,6 +104,155 @@ class VideoScannerTest {
         Scan scan = scan(frame -> withSquare(view(SAND, 0, 1), frame), 50, 0, 50);
 
         assertThat(scan.samples()).extracting(Sample::isActive).containsExactly(true, true);
+    }
+
+    /** Shifts the rows of the upper right corner to and fro. */
+    private static RgbImage withWind(RgbImage image, int frame) {
+        for (int y = 0; y < 30; y++) {
+            int shift = (int) Math.round(3 * Math.sin(frame / 4.0 + y / 15.0));
+            int first = 3 * (y * WIDTH + 130);
+            System.arraycopy(image.pixels(), first + 3 * shift, image.pixels(), first, 3 * 55);
+        }
+        return image;
+    }
+
+    /** White spots at other places in each frame, whose edges are so many pixels wide. */
+    private static RgbImage withDrops(RgbImage image, int frame, int drops, double radius, double edge) {
+        Random random = new Random(31L * frame * frame);
+        for (int drop = 0; drop < drops; drop++) {
+            int x = random.nextInt(WIDTH);
+            int y = random.nextInt(HEIGHT);
+            for (int i = 0; i < image.pixels().length; i++) {
+                int dx = i / 3 % WIDTH - x;
+                int dy = i / 3 / WIDTH - y;
+                if (dx * dx + dy * dy < radius * radius) {
+                    double opacity = 0.8 * Math.min(1, (radius - Math.hypot(dx, dy)) / edge);
+                    int level = image.pixels()[i] & 0xff;
+                    image.pixels()[i] = (byte) (level + opacity * (255 - level));
+                }
+            }
+        }
+        return image;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wind", "drizzle", "snow"})
+    void onlyAnObjectIsChosenAsOneInBadWeather(String weather) {
+        Scan scan = scan(
+                frame -> {
+                    RgbImage image = view(SAND, 0, 1);
+                    if (frame >= 50 && frame < 100) {
+                        withSquare(image, frame - 50);
+                    }
+                    return switch (weather) {
+                        case "wind" -> withWind(image, frame);
+                        case "drizzle" -> withDrops(image, frame, 3, 10, 9);
+                        default -> withDrops(image, frame, 15, 3, 1);
+                    };
+                },
+                400,
+                0,
+                400);
+
+        ClipChooser chooser = new ClipChooser(3);
+        chooser.add(weather, scan);
+        assertThat(chooser.choose(5).clips())
+                .filteredOn(clip -> clip.reason() == ClipChoice.Reason.NEW_OBJECT)
+                .singleElement()
+                .matches(clip -> clip.start() <= 2.4 && clip.end() >= 3.4, "shows the square");
+    }
+
+    @Test
+    void manyDarkObjectsThatLookAlikeAreNoWeather() {
+        Scan scan = scan(
+                frame -> {
+                    RgbImage image = view(SAND, 0, 1);
+                    for (int i = 0; i < 8 * 10; i++) {
+                        int left = (20 * (i / 10) * (i / 10) + 2 * frame) % (WIDTH - 10);
+                        int first = 3 * ((13 * (i / 10) + i % 10) * WIDTH + left);
+                        Arrays.fill(image.pixels(), first, first + 3 * 10, (byte) 40);
+                    }
+                    return image;
+                },
+                100,
+                0,
+                100);
+
+        assertThat(scan.samples()).allMatch(Sample::isActive);
+    }
+
+    @Test
+    void aSmallerObjectIsDescribedBesideALargerOne() {
+        Scan scan = scan(frame -> withSquare(withBall(view(SAND, 0, 1), frame + 75), frame), 25, 0, 25);
+
+        assertThat(scan.samples().getFirst().activeObjects()).hasSize(2);
+        assertThat(Scan.decode(scan.encode())).isEqualTo(scan);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"grey", "black", "noise", "smeared", "filled"})
+    void aLostSignalIsBlank(String fault) {
+        Scan scan =
+                scan(frame -> frame < 50 ? view(MEADOW, 0, 1) : spoilt(view(MEADOW, 0, 1), fault, frame), 100, 0, 100);
+
+        assertThat(scan.samples()).extracting(Sample::blank).containsExactly(false, false, true, true);
+        assertThat(Scan.decode(scan.encode())).isEqualTo(scan);
+    }
+
+    private static RgbImage spoilt(RgbImage image, String fault, int frame) {
+        byte[] pixels = image.pixels();
+        int lower = 3 * WIDTH * 70;
+        switch (fault) {
+            case "grey" -> Arrays.fill(pixels, (byte) 128);
+            case "black" -> Arrays.fill(pixels, (byte) 0);
+            case "noise" -> new Random(frame).nextBytes(pixels);
+            case "filled" -> Arrays.fill(pixels, lower, pixels.length, (byte) 128);
+            default -> IntStream.range(lower, pixels.length).forEach(i -> pixels[i] = pixels[i - 3 * WIDTH]);
+        }
+        return image;
+    }
+
+    @Test
+    void aJumpOfTheClockEndsAShotAndAddsNoTime() {
+        Scan scan = scanner.process(
+                frame -> view(MEADOW, 0, 1),
+                frame -> frame / 25.0 + (frame < 52 ? 0 : 1.79e9),
+                100,
+                new FrameRange(0, 100),
+                StepProgress.UNSHOWN);
+
+        assertThat(scan.shots()).hasSize(2).allMatch(shot -> shot.end() - shot.start() < 2.1);
+    }
+
+    @Test
+    void aScanOfVersion3IsStillDecodedAndCompared() {
+        Signature object = Scans.signature(1);
+        Signature scene = Scans.signature(2);
+        byte[] stored = Deflated.encode(Deflated.FAST, out -> {
+            for (int value : new int[] {1, 0, 25}) {
+                out.writeInt(value);
+            }
+            out.writeDouble(0);
+            out.writeDouble(1);
+            out.writeBoolean(false);
+            out.writeInt(1);
+            out.writeInt(10);
+            out.writeDouble(0.4);
+            out.writeFloat(0.5f);
+            out.writeBoolean(true);
+            object.write(out);
+            out.writeBoolean(false);
+            scene.write(out);
+        });
+
+        assertThat(Scan.decode(stored).samples())
+                .containsExactly(new Sample(10, 0.4, List.of(new Scan.MovingObject(0.5f, object)), scene, false));
+        StepKey method = StepKey.of("scan", 3);
+        assertThat(VideoScanner.isComparable(
+                        method.input(ShippedModel.OBJECTNESS.use().sha256()).hex()))
+                .isTrue();
+        assertThat(VideoScanner.isComparable(method.input("another network").hex()))
+                .isFalse();
     }
 
     @ParameterizedTest

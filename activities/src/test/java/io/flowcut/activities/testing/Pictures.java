@@ -82,4 +82,14 @@ public final class Pictures {
     private static byte level(double value) {
         return (byte) (int) (128 + 110 * value);
     }
+
+    /** A dark scene that is unlike {@link #moving}: a few lit windows in a black wall. */
+    public static RgbImage night(int width, int height) {
+        byte[] pixels = new byte[3 * width * height];
+        for (int i = 0; i < pixels.length; i++) {
+            boolean window = i / 3 % width % 24 < 8 && i / 3 / width % 12 < 4;
+            pixels[i] = (byte) (window ? 220 - 70 * (i % 3) : 0);
+        }
+        return new RgbImage(width, height, pixels);
+    }
 }

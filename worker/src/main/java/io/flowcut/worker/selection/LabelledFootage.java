@@ -130,7 +130,7 @@ public final class LabelledFootage {
                     .toList();
             // The appearances that another network computed cannot be compared.
             if (!same.isEmpty()
-                    && VideoScanner.key().hex().equals(entry.method())
+                    && VideoScanner.isComparable(entry.method())
                     && entry.parts().stream()
                             .allMatch(part -> store.present(part).isPresent())) {
                 Scan scan = ScannedVideo.Result.read(store, entry.parts()).scan();

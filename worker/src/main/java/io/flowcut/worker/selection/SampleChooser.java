@@ -71,7 +71,8 @@ public final class SampleChooser {
     }
 
     private static Summary summarise(ScanReader.Read read) {
-        List<Scan.Sample> samples = read.scan().samples();
+        List<Scan.Sample> samples =
+                read.scan().samples().stream().filter(sample -> !sample.blank()).toList();
         int count = Math.min(MOMENTS, samples.size());
         List<Signature> scenes = IntStream.range(0, count)
                 .mapToObj(i -> samples.get((int) ((2L * i + 1) * samples.size() / (2L * count)))

@@ -145,7 +145,7 @@ public final class SelectionOutput {
                     0,
                     "the footage is only long enough for "
                             + Markdown.count(choice.clips().size(), "clip") + " of the " + asked.clips()
-                            + " that were asked for");
+                            + " that were asked for, without any blank or smeared parts");
         }
         return choice;
     }

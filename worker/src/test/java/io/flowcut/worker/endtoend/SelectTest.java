@@ -35,8 +35,7 @@ class SelectTest {
 
     /** Six seconds of a scene in which nothing moves. */
     private Path recording(String name, int scene) throws Exception {
-        RgbImage image =
-                scene == 0 ? new RgbImage(96, 64, new byte[3 * 96 * 64]) : Pictures.moving(96, 64, scene, 3, 1);
+        RgbImage image = scene == 0 ? Pictures.night(96, 64) : Pictures.moving(96, 64, scene, 3, 1);
         Path file = Files.createDirectories(folder.resolve("recordings")).resolve(name);
         TestVideo.h264("mp4", 96, 64).perSecond(5).showing(frame -> image).write(file, 30);
         // The store does not remember a file that has only just changed.

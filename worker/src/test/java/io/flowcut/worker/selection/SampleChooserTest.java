@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class SampleChooserTest {
     private static final RgbImage DAY = Pictures.moving(64, 64, 0, 0, 0);
-    private static final RgbImage NIGHT = new RgbImage(64, 64, new byte[3 * 64 * 64]);
+    private static final RgbImage NIGHT = Pictures.night(64, 64);
 
     @TempDir
     Path folder;
