@@ -1,8 +1,10 @@
 package io.flowcut.activities.collection;
 
 import io.flowcut.workflows.config.ClassNames;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -10,9 +12,14 @@ import java.util.stream.Stream;
  * after it. The numbers start again only where a list of classes has nothing in common with the published ones, and never in a collection.
  *
  * @param published in the order of their numbers
+ * @param provisional the classes that a running review has added. Such a class is dropped with its last track, unless that would move a class that is not provisional
  */
-public record ClassNumbers(List<String> published, Change change) {
+public record ClassNumbers(List<String> published, Change change, Set<String> provisional) {
     public static final ClassNumbers NEW = new ClassNumbers(List.of(), Change.REPLACEMENT);
+
+    public ClassNumbers(List<String> published, Change change) {
+        this(published, change, Set.of());
+    }
 
     /** How the labels change. */
     public enum Change {
@@ -38,8 +45,13 @@ public record ClassNumbers(List<String> published, Change change) {
             case EDIT -> !hasList || published.stream().anyMatch(name -> !name.equals(ClassNames.NONE));
             case REPLACEMENT -> !hasList || !Collections.disjoint(published, needed);
         };
-        return keeps
-                ? Stream.concat(published.stream(), needed.stream()).distinct().toList()
-                : needed;
+        if (!keeps) {
+            return needed;
+        }
+        int open = (int)
+                published.reversed().stream().takeWhile(provisional::contains).count();
+        List<String> kept = new ArrayList<>(published);
+        kept.subList(kept.size() - open, kept.size()).retainAll(needed);
+        return Stream.concat(kept.stream(), needed.stream()).distinct().toList();
     }
 }

@@ -247,6 +247,14 @@ public final class TrackEdits {
         }
     }
 
+    /** Says that some masks of the next edit are interpolated. Nobody has seen them, so they are marked as filled in and do not get the score 1. */
+    public void markFilled(Map<Integer, Rle> interpolated) {
+        marks.keep(new MaskMarks()
+                .on(interpolated).stream()
+                        .map(mask -> MaskMarks.found(mask).filledIn())
+                        .toList());
+    }
+
     /** Gives a track other masks in some frames; an empty one ends it there. */
     public void mend(int id, Map<Integer, Rle> drawn) {
         if (visible(drawn).isEmpty() && drawn.keySet().containsAll(masks(id).keySet())) {

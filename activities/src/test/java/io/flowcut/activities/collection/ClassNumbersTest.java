@@ -3,6 +3,7 @@ package io.flowcut.activities.collection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,6 +28,21 @@ class ClassNumbersTest {
             ClassNumbers.Change change, String published, String listed, String needed, String expected) {
         assertThat(new ClassNumbers(words(published), change).of(words(listed), words(needed)))
                 .isEqualTo(words(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            object pgi         | pgi     | object         | object
+            object pgi cow     | pgi cow | object cow pig | object cow pig
+            object zebra pgi   | pgi     | object         | object zebra
+            object pgi car     | pgi     | object car     | object pgi car
+            object pig cow     | pig cow | object cow pig | object pig cow
+            """)
+    void aProvisionalClassLeavesWithItsLastTrackUnlessThatMovesASettledOne(
+            String published, String provisional, String needed, String expected) {
+        ClassNumbers numbers =
+                new ClassNumbers(words(published), ClassNumbers.Change.OF_A_COLLECTION, Set.copyOf(words(provisional)));
+        assertThat(numbers.of(words("object"), words(needed))).isEqualTo(words(expected));
     }
 
     private static List<String> words(String text) {

@@ -52,6 +52,7 @@ public final class Revision {
     private final Set<String> removedContents = new HashSet<>();
 
     private SummaryWriter.Report report = SummaryWriter.Report.WRITTEN;
+    private Set<String> provisional = new HashSet<>();
 
     /** @throws FlowCutException of type BadInput when run.json or the artifacts of the labels are missing */
     public Revision(OutputWriter writer) {
@@ -103,6 +104,16 @@ public final class Revision {
     /** Leaves the report as it is, since it takes longer than the labels. */
     public Revision withoutReport() {
         report = SummaryWriter.Report.POSTPONED;
+        return this;
+    }
+
+    /**
+     * Lets a class that a review has added leave the labels again, as a misspelt name should after Undo.
+     *
+     * @param classes those that the earlier commits of the review have added. This commit adds its own
+     */
+    public Revision withProvisional(Set<String> classes) {
+        provisional = classes;
         return this;
     }
 
@@ -214,9 +225,13 @@ public final class Revision {
                 .map(OutputManifest::changes)
                 .orElse(CollectionChanges.NONE)
                 .afterRemoving(removedVideos);
+        checked.classes().stream()
+                .filter(name -> !base.classes().contains(name))
+                .forEach(provisional::add);
         ClassNumbers numbers = new ClassNumbers(
                 base.classes(),
-                changes.appended() == null ? ClassNumbers.Change.EDIT : ClassNumbers.Change.OF_A_COLLECTION);
+                changes.appended() == null ? ClassNumbers.Change.EDIT : ClassNumbers.Change.OF_A_COLLECTION,
+                provisional);
         EarlierBatches batches = pipeline.dataset().packed()
                 ? EarlierBatches.of(new PackedFolder(files, output.root()), base.manifest())
                 : EarlierBatches.NONE;

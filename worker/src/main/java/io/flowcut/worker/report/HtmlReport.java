@@ -69,7 +69,7 @@ public record HtmlReport(
     public static final int SIDE = 640;
 
     private static final Page PAGE =
-            new Page("report.html", "player report", "dom masks names zoom timeline player overview doubts report");
+            new Page("report.html", "player report", "dom ids masks names zoom timeline player overview doubts report");
 
     /** Where a video was read from, as the user would type it, and the warnings about that video. */
     private record Source(String file, List<String> warnings) {

@@ -8,6 +8,7 @@ import io.flowcut.activities.corrections.Corrections;
 import io.flowcut.activities.image.FrameSize;
 import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.RgbImage;
+import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.MasksByFrame;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Scores;
@@ -21,6 +22,7 @@ import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.Deque;
@@ -197,6 +199,9 @@ public final class VideoSection {
             out.writeStartArray();
             out.writeNumber(mask.frame());
             out.writeNumber(rounded(mask.score()));
+            if (mask.filled()) {
+                out.writeBoolean(true);
+            }
             out.writeEndArray();
         }
         out.writeEndArray();
@@ -239,6 +244,22 @@ public final class VideoSection {
         }
         int rest = width * size.height() - above - written;
         return (rest > 0 ? runs.add(rest) : runs).build().toArray();
+    }
+
+    /**
+     * The reverse of {@link #runs}: the mask at the size of the video, without the pixels of a frame that are not labelled.
+     *
+     * @throws io.flowcut.workflows.error.FlowCutException of type BadInput when the runs do not fill an image
+     */
+    public Rle mask(int[] runs, int frame) {
+        // Runs along the rows are those down the columns of the transposed image.
+        int width = size.width();
+        BinaryMask shown = BinaryMask.empty(width, size.height());
+        Rle.ofCounts(/* width= */ size.height(), /* height= */ width, runs)
+                .forEachColumnRun(
+                        (y, x, length) -> Arrays.fill(shown.pixels(), y * width + x, y * width + x + length, (byte) 1));
+        Rle whole = Rle.encode(shown).resized(video.info().width(), video.info().height());
+        return lookedAt(frame).map(whole::and).orElse(whole);
     }
 
     private String dataUri(RgbImage frame) {

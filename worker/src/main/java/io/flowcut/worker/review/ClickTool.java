@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Answers clicks and boxes with SAM's masks. Nothing is saved here. Thread-safe: SAM answers one request at a time. */
+/** Answers clicks and boxes with SAM's masks, and applies strokes to masks. Nothing is saved here. Thread-safe: SAM answers one request at a time. */
 final class ClickTool implements AutoCloseable {
     /** A first click that is further from a mask than this share of its size is on another object. */
     private static final double NEAR = 0.25;
@@ -37,6 +37,15 @@ final class ClickTool implements AutoCloseable {
      * @param choice 0 for SAM's likeliest answer, then its alternatives in turn
      */
     record Prompt(String video, int frame, int track, List<Click> clicks, List<Click> box, String chosen, int choice) {}
+
+    /**
+     * What a person drew in one frame with the brush, the eraser and the polygon. The page has masks only at the size of its images, so it sends the strokes, and
+     * the rest of the mask keeps its resolution.
+     *
+     * @param answer SAM's mask that was drawn on; empty where that is the track's mask, or none
+     * @param painted run lengths as the player has them, like those that are erased
+     */
+    record Strokes(int frame, String answer, int[] painted, int[] erased) {}
 
     /**
      * @param mask at the size of the video
@@ -81,6 +90,32 @@ final class ClickTool implements AutoCloseable {
     private static boolean isNear(Click click, Rle mask) {
         Box pixel = new Box((int) (click.x() * mask.width()), (int) (click.y() * mask.height()), 1, 1);
         return mask.box().grown(NEAR).meets(pixel);
+    }
+
+    /**
+     * The mask that some strokes give. It needs no SAM.
+     *
+     * @param track the one that is mended; 0 for a new object
+     */
+    Rle drawn(OpenVideo video, int track, Strokes strokes) {
+        int frame = video.labelled(strokes.frame());
+        Optional<Rle> base = strokes.answer().isEmpty()
+                ? TrackMask.at(video.masks(track), frame).map(TrackMask::mask)
+                : Optional.of(find(strokes.answer(), video.info()).mask());
+        Rle painted = video.section().mask(strokes.painted(), frame);
+        return base.map(painted::or).orElse(painted).without(video.section().mask(strokes.erased(), frame));
+    }
+
+    /** Keeps the mask that some strokes give like an answer, so that SAM can propagate it. */
+    Answer keep(OpenVideo video, int track, Strokes strokes) {
+        Rle mask = drawn(video, track, strokes);
+        if (mask.area() == 0) {
+            throw FlowCutException.badInput("the mask", "it is empty");
+        }
+        String id = UUID.randomUUID().toString();
+        Answer answer = new Answer(id, video.info(), strokes.frame(), mask, Optional.empty(), /* rough= */ false);
+        answers.put(id, answer);
+        return answer;
     }
 
     /** An earlier answer. It does not wait for SAM. */

@@ -3,13 +3,19 @@ package io.flowcut.worker.review;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.flowcut.activities.corrections.TrackEdits;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.track.StraightInterpolation;
 import io.flowcut.workflows.Markdown;
 import io.flowcut.workflows.config.ClassNames;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.LabelledFrames;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +39,7 @@ record Edit(Action action, List<Target> targets) {
         @JsonSubTypes.Type(value = Split.class, name = "split"),
         @JsonSubTypes.Type(value = Cut.class, name = "cut"),
         @JsonSubTypes.Type(value = Swap.class, name = "swap"),
+        @JsonSubTypes.Type(value = Draw.class, name = "draw"),
         @JsonSubTypes.Type(value = Complete.class, name = "complete")
     })
     sealed interface Action {}
@@ -58,6 +65,46 @@ record Edit(Action action, List<Target> targets) {
 
     record Swap(int frame) implements Action {}
 
+    /**
+     * Saves masks that a person drew, as those of a {@link Marked} object.
+     *
+     * @param name the class of a new track, or empty
+     * @param first from this frame to before the end, masks are interpolated between the drawn ones and those that a mended track has at both ends
+     */
+    record Draw(Marked.Kind purpose, List<ClickTool.Strokes> frames, String name, int first, int end)
+            implements Action {
+        void apply(TrackEdits edits, OpenVideo video, List<Integer> tracks, List<String> classes, ClickTool clicks) {
+            if (frames.isEmpty() || tracks.size() != (purpose == Marked.Kind.ADD ? 0 : 1)) {
+                throw FlowCutException.badInput(
+                        "the drawing", "it needs a frame, and one track unless it adds an object");
+            }
+            int track = tracks.isEmpty() ? 0 : tracks.getFirst();
+            int mended = purpose == Marked.Kind.MEND ? track : 0;
+            NavigableMap<Integer, Rle> masks = new TreeMap<>();
+            frames.forEach(strokes -> masks.put(strokes.frame(), clicks.drawn(video, mended, strokes)));
+
+            NavigableMap<Integer, Rle> keys = new TreeMap<>(masks);
+            Stream.of(first, end - 1)
+                    .flatMap(frame -> TrackMask.at(video.masks(mended), frame).stream())
+                    .forEach(mask -> keys.putIfAbsent(mask.frame(), mask.mask()));
+            keys.keySet().removeIf(frame -> frame < first || frame >= end);
+            Map<Integer, Rle> between = StraightInterpolation.between(
+                    keys, video.info().labelled(), video.result().shots());
+            edits.markFilled(between);
+            masks.putAll(between);
+
+            Marked.of(
+                            video,
+                            purpose,
+                            track,
+                            name,
+                            classes,
+                            masks.firstKey(),
+                            new FrameRange(masks.firstKey(), masks.lastKey() + 1))
+                    .apply(edits, masks);
+        }
+    }
+
     /** Says that no object is missing in some frames, or takes that back. */
     record Complete(int first, int end, boolean complete) implements Action {}
 
@@ -66,7 +113,7 @@ record Edit(Action action, List<Target> targets) {
      *
      * @param classes those that the labels have
      */
-    void apply(TrackEdits edits, List<Integer> tracks, List<String> classes, LabelledFrames labelled) {
+    void apply(TrackEdits edits, OpenVideo video, List<Integer> tracks, List<String> classes, ClickTool clicks) {
         if (action instanceof Accept) {
             tracks.forEach(edits::accept);
         } else if (action instanceof Delete) {
@@ -89,7 +136,10 @@ record Edit(Action action, List<Target> targets) {
             tracks.forEach(track -> edits.cut(track, cut.first(), cut.end()));
         } else if (action instanceof Swap swap) {
             edits.swap(tracks, swap.frame());
+        } else if (action instanceof Draw drawing) {
+            drawing.apply(edits, video, tracks, classes, clicks);
         } else if (action instanceof Complete range) {
+            LabelledFrames labelled = video.info().labelled();
             int from = Math.max(range.first(), labelled.first());
             int to = Math.min(range.end(), labelled.end());
             if (from >= to) {

@@ -78,11 +78,12 @@ final class Editor {
     /**
      * Saves an edit.
      *
+     * @param clicks has the masks of SAM that were drawn on
      * @return the number by which it is undone
      * @throws Conflict when one of its videos has changed; nothing is saved then
      */
-    long apply(Edit edit) {
-        return publisher.locked(() -> step(reserve(), parts(edit), Optional.empty()));
+    long apply(Edit edit, ClickTool clicks) {
+        return publisher.locked(() -> step(reserve(), parts(edit, clicks), Optional.empty()));
     }
 
     /** Gives a step its turn, and returns the number by which it is undone. */
@@ -100,7 +101,7 @@ final class Editor {
         });
     }
 
-    private List<Part> parts(Edit edit) {
+    private List<Part> parts(Edit edit, ClickTool clicks) {
         // Copies of a video share their corrections, so a track that is chosen in one is edited in all.
         Map<String, Set<Integer>> ofCopies = new HashMap<>();
         Set<String> videos = new HashSet<>();
@@ -115,9 +116,10 @@ final class Editor {
             if (ofFirstCopy != null) {
                 ofFirstCopy.addAll(tracks);
             } else {
-                Consumer<TrackEdits> action =
-                        edits -> edit.apply(edits, List.copyOf(tracks), labels.classes(), info.labelled());
-                parts.add(new Part(target.video(), target.revision(), video -> video.edited(video.checked(), action)));
+                Function<OpenVideo, Checked> edited = video -> video.edited(
+                        video.checked(),
+                        edits -> edit.apply(edits, video, List.copyOf(tracks), labels.classes(), clicks));
+                parts.add(new Part(target.video(), target.revision(), edited));
             }
         }
         return parts;

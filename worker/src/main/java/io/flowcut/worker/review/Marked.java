@@ -52,19 +52,25 @@ record Marked(
         if (frame < request.first() || frame >= request.end()) {
             throw FlowCutException.badInput("the marked range", "it does not include the frame that you clicked in");
         }
-        List<TrackMask> marks = request.kind() == Kind.ADD ? List.of() : marks(video, request.track(), frame);
-        if (request.kind() != Kind.ADD && marks.isEmpty()) {
-            throw new Conflict("Track " + request.track() + " has changed in the meantime.");
-        }
-        String name = request.name().isEmpty() ? "" : Edit.spelled(request.name(), classes);
         int first = Math.max(request.first(), video.info().labelled().first());
         int end = Math.min(request.end(), video.info().labelled().end());
         for (int cut : video.result().shots()) {
             first = cut <= frame ? Math.max(first, cut) : first;
             end = cut > frame ? Math.min(end, cut) : end;
         }
-        String digest = video.info().digest();
-        return new Marked(request.video(), digest, request.kind(), request.track(), marks, name, frame, first, end);
+        return of(video, request.kind(), request.track(), request.name(), classes, frame, new FrameRange(first, end));
+    }
+
+    /** @param classes those that the labels have */
+    static Marked of(
+            OpenVideo video, Kind kind, int track, String name, List<String> classes, int frame, FrameRange range) {
+        List<TrackMask> marks = kind == Kind.ADD ? List.of() : marks(video, track, frame);
+        if (kind != Kind.ADD && marks.isEmpty()) {
+            throw new Conflict("Track " + track + " has changed in the meantime.");
+        }
+        String spelled = name.isEmpty() ? "" : Edit.spelled(name, classes);
+        String id = video.result().videoId();
+        return new Marked(id, video.info().digest(), kind, track, marks, spelled, frame, range.first(), range.end());
     }
 
     /** None where there is no such track. */

@@ -12,8 +12,10 @@ import io.flowcut.worker.service.IdleTimer;
 import io.flowcut.workflows.error.FlowCutException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +39,9 @@ final class Publisher extends BackgroundTask {
     private final Output output;
     private final OpenLabels labels;
     private final IdleTimer idle;
+
+    /** The classes that the commits of this review have added. Only a commit uses them, and one runs at a time. */
+    private final Set<String> addedClasses = new HashSet<>();
 
     // The monitor of the labels guards all that follows.
     private @Nullable OutputWriter turn;
@@ -193,7 +198,7 @@ final class Publisher extends BackgroundTask {
             unreported = !withReport;
         }
         // Edits go on meanwhile. One that this commit sees only in part is written again by the next.
-        Revision revision = new Revision(writer);
+        Revision revision = new Revision(writer).withProvisional(addedClasses);
         (withReport ? revision : revision.withoutReport()).commit(replace -> unnoticed(stamps, replace));
     }
 

@@ -35,6 +35,8 @@ final class Review implements AutoCloseable {
     private final IdleTimer requests = new IdleTimer();
     private final IdleTimer edits = new IdleTimer();
     private final IdleTimer clicking = new IdleTimer();
+    private final AppliedEdits<Long> steps = new AppliedEdits<>();
+    private final AppliedEdits<Queued> queued = new AppliedEdits<>();
     private final double minSimilarity;
     private final OpenLabels labels;
     private final ModelRuntime runtime;
@@ -63,6 +65,8 @@ final class Review implements AutoCloseable {
     record Undo(long step, long since) {}
 
     record Ask(ClickTool.Prompt prompt, boolean quick) {}
+
+    record Paint(String video, int track, ClickTool.Strokes strokes) {}
 
     record Stop(String id, boolean keep) {}
 
@@ -197,12 +201,14 @@ final class Review implements AutoCloseable {
         return similarity.to(request.examples().stream().limit(EXAMPLES).toList());
     }
 
-    State save(Save request) {
-        return state(request.since(), editing(() -> propagations.editor.apply(request.edit())), List.of());
+    State save(Save request, Optional<String> key) {
+        long step = editing(() -> steps.once(key, () -> propagations.editor.apply(request.edit(), clicks)));
+        return state(request.since(), step, List.of());
     }
 
-    State undo(Undo request) {
-        return state(request.since(), editing(() -> propagations.undo(request.step())), List.of());
+    State undo(Undo request, Optional<String> key) {
+        long step = editing(() -> steps.once(key, () -> propagations.undo(request.step())));
+        return state(request.since(), step, List.of());
     }
 
     Mask mask(Ask request) {
@@ -210,6 +216,11 @@ final class Review implements AutoCloseable {
         return clicking.during(() -> urgently(() -> clicks.mask(video, request.prompt(), request.quick())))
                 .map(answer -> shown(video, answer, request.quick()))
                 .orElse(new Mask("", new int[0], /* rough= */ false, 0, /* replaces= */ false));
+    }
+
+    Mask paint(Paint request) {
+        OpenVideo video = labels.video(request.video());
+        return shown(video, clicks.keep(video, request.track(), request.strokes()), /* quick= */ true);
     }
 
     private static Mask shown(OpenVideo video, ClickTool.Answer answer, boolean quick) {
@@ -225,12 +236,13 @@ final class Review implements AutoCloseable {
         return new Mask(answer.id(), runs, answer.rough(), overlaps, again.isPresent());
     }
 
-    Queued propagate(Marked.Request request) {
-        OpenVideo video = labels.video(request.video());
-        ClickTool.Answer answer = clicks.find(request.answer(), video.info());
-        QueuedObject queued =
-                editing(() -> propagations.add(Marked.of(request, video, answer.frame(), labels.classes()), answer));
-        return new Queued(queued.id, queued.step);
+    Queued propagate(Marked.Request request, Optional<String> key) {
+        return editing(() -> queued.once(key, () -> {
+            OpenVideo video = labels.video(request.video());
+            ClickTool.Answer answer = clicks.find(request.answer(), video.info());
+            QueuedObject object = propagations.add(Marked.of(request, video, answer.frame(), labels.classes()), answer);
+            return new Queued(object.id, object.step);
+        }));
     }
 
     Nothing stop(Stop request) {

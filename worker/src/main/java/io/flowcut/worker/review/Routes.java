@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -83,10 +84,11 @@ final class Routes extends Handler.Abstract {
         route("GET api/table", Review.Wanted.class, review::download);
         route("POST api/arena", Measurements.Change.class, review::saveArena);
         route("POST api/similar", Review.Examples.class, review::similar);
-        route("POST api/edit", Review.Save.class, review::save);
-        route("POST api/undo", Review.Undo.class, review::undo);
+        once("POST api/edit", Review.Save.class, review::save);
+        once("POST api/undo", Review.Undo.class, review::undo);
         route("POST api/mask", Review.Ask.class, review::mask);
-        route("POST api/propagate", Marked.Request.class, review::propagate);
+        route("POST api/paint", Review.Paint.class, review::paint);
+        once("POST api/propagate", Marked.Request.class, review::propagate);
         route("POST api/stop", Review.Stop.class, review::stop);
         route("POST api/learn", Review.Learn.class, review::learn);
         route("POST api/draw", Review.Nothing.class, review::draw);
@@ -96,6 +98,15 @@ final class Routes extends Handler.Abstract {
     /** @param answer gives the bytes of a JPEG, a {@link Download}, {@link Content} that is JSON, or an object to be written as JSON */
     private <T> void route(String address, Class<T> type, Function<T, Object> answer) {
         routes.put(address, request -> answer.apply(arguments(request, type)));
+    }
+
+    /** A route that makes an edit. It also gets the request's idempotency key, by which an edit that is sent again is recognised. */
+    private <T> void once(String address, Class<T> type, BiFunction<T, Optional<String>, Object> answer) {
+        routes.put(
+                address,
+                request -> answer.apply(
+                        arguments(request, type),
+                        Optional.ofNullable(request.getHeaders().get("Idempotency-Key"))));
     }
 
     @Override

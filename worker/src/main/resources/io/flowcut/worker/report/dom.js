@@ -27,11 +27,18 @@ export function find(selector, type) {
 }
 
 /**
+ * A noun in the singular or the plural, as a number needs it.
+ * @param {number} n
+ * @param {string} noun
+ */
+export const nounFor = (n, noun) => (n === 1 ? noun : `${noun}s`);
+
+/**
  * A number with its noun, such as "1 track" or "1,200 tracks".
  * @param {number} n
  * @param {string} noun
  */
-export const counted = (n, noun) => `${n.toLocaleString("en")} ${noun}${n === 1 ? "" : "s"}`;
+export const counted = (n, noun) => `${n.toLocaleString("en")} ${nounFor(n, noun)}`;
 
 /**
  * @param {number} value

@@ -23,7 +23,7 @@ export const rgb = (channels) => `rgb(${channels.join(",")})`;
  * @param {number[]} runs
  * @param {(first: number, end: number) => void} visit is given each run inside the mask
  */
-function forRuns(runs, visit) {
+export function forRuns(runs, visit) {
   let position = 0;
   runs.forEach((length, i) => {
     if (i % 2) visit(position, position + length);

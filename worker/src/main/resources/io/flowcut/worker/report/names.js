@@ -7,6 +7,9 @@ import { rgb } from "./masks.js";
 /** The share of its own object's box that a name may cover. */
 const MOST_HIDDEN = 0.1;
 
+/** A box that has this share of its area in another one is inside that one. */
+const INSIDE = 0.8;
+
 /**
  * @param {Place} a
  * @param {Place} b
@@ -47,7 +50,12 @@ export class Names {
     if (!sharedArea(box, this.#whole())) return false;
     pen.font = `bold ${size}px system-ui, sans-serif`;
     const places = this.#around(box, pen.measureText(text).width + size / 4);
-    const place = places.find((one) => this.#isFree(one, box)) ?? (always ? this.#leastHiding(places, box) : undefined);
+    // Every place around a mask inside another one is on that one.
+    const beside = this.#objects.filter((other) => sharedArea(box, other) < INSIDE * box.width * box.height);
+    const place =
+      places.find((one) => this.#isFree(one, box, this.#objects)) ??
+      places.find((one) => this.#isFree(one, box, beside)) ??
+      (always ? this.#leastHiding(places, box) : undefined);
     if (!place) return false;
     this.#taken.push(place);
     Object.assign(pen, { textAlign: "center", lineJoin: "round", lineWidth: size / 4, strokeStyle: "rgba(0,0,0,.8)" });
@@ -88,8 +96,8 @@ export class Names {
    * @param {Place} place
    * @param {Place} own
    */
-  #onOthers(place, own) {
-    return this.#objects.reduce((sum, box) => sum + (box === own ? 0 : sharedArea(place, box)), 0);
+  #onOthers(place, own, objects = this.#objects) {
+    return objects.reduce((sum, box) => sum + (box === own ? 0 : sharedArea(place, box)), 0);
   }
 
   /**
@@ -103,11 +111,12 @@ export class Names {
   /**
    * @param {Place} place
    * @param {Place} own
+   * @param {Place[]} objects those that it must not cover
    */
-  #isFree(place, own) {
+  #isFree(place, own, objects) {
     return (
       this.#taken.every((other) => !sharedArea(place, other)) &&
-      !this.#onOthers(place, own) &&
+      !this.#onOthers(place, own, objects) &&
       sharedArea(place, own) <= MOST_HIDDEN * own.width * own.height
     );
   }

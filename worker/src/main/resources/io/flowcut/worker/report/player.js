@@ -14,7 +14,7 @@ import { Zoom, between } from "./zoom.js";
  * @property {string} [checked] the class that a person gave it
  * @property {{name: string, score?: number}} [named]
  * @property {number} frames how many it is seen in
- * @property {[number, number][]} seen its frames, each with the score of its mask; the report of a long video lists a sample
+ * @property {[number, number, boolean?][]} seen its frames, each with the score of its mask and whether that is filled in; the report of a long video lists a sample
  *
  * @typedef {object} Footage
  * @property {{first: number, end: number, step: number, knots?: Record<string, number>}} labelled
@@ -54,6 +54,7 @@ import { Zoom, between } from "./zoom.js";
  * @property {number[]} runs empty while there is no mask
  * @property {(Point & {on: boolean})[]} clicks
  * @property {Point[]} box two opposite corners, or none
+ * @property {(frame: number, replaced: number[]) => number[] | undefined} [drawn] the mask of any frame that was drawn in, given that of the mended track
  *
  * @typedef {object} Pointer a dashed box that shows where to look
  * @property {number} frame
@@ -92,12 +93,32 @@ const SLACK = 5;
 const REACH = 10;
 
 /**
+ * The indices of the labelled frames, as LabelledFrames.java computes them.
+ * @param {Video["footage"]["labelled"]} labelled
+ */
+export function indicesOf({ first, end, step, knots }) {
+  if (!knots) {
+    const indices = [];
+    for (let i = 0; Math.floor(first + i * step) < end; i++) indices.push(Math.floor(first + i * step));
+    return indices;
+  }
+  const indices = [first];
+  for (const [to, frame] of Object.entries(knots)) {
+    const from = indices[indices.length - 1];
+    const steps = Number(to) - (indices.length - 1);
+    for (let i = 1; i <= steps; i++) indices.push(from + Math.floor((i * (frame - from)) / steps));
+  }
+  return indices;
+}
+
+/**
  * What is special about a video, in words.
  * @param {Video} video
  * @param {number} shown
  */
 function traits({ sourceWidth, sourceHeight, totalFrames, footage }, shown) {
   const { labelled, bars, overlays, stride, hdr, toneMapped } = footage;
+  const frames = indicesOf(labelled).length;
   return [
     `${sourceWidth}×${sourceHeight}`,
     labelled.end - labelled.first < totalFrames && `frames ${labelled.first} to ${labelled.end - 1}`,
@@ -106,7 +127,7 @@ function traits({ sourceWidth, sourceHeight, totalFrames, footage }, shown) {
     overlays.length && "overlays ignored",
     stride > 1 && `slow motion, stride ${stride}`,
     toneMapped && `${hdr} tone-mapped`,
-    shown < totalFrames && `${shown} of ${totalFrames} frames shown`,
+    shown < frames && `${shown} of ${frames} frames shown`,
   ]
     .filter(Boolean)
     .join(", ");
@@ -242,6 +263,17 @@ export class Player {
   /** The width of the whole frame at the present zoom, in pixels of the page. */
   get shownWidth() {
     return this.canvas.clientWidth * this.#zoom.scale;
+  }
+
+  /** The point of the frame that is in the middle of the canvas. */
+  get middle() {
+    return this.#zoom.toFrame({ x: 0.5, y: 0.5 });
+  }
+
+  /** @param {Point} point of the frame */
+  keepInSight(point) {
+    this.#zoom.follow({ ...point, width: 0, height: 0 });
+    this.#paintSoon();
   }
 
   get #isLoaded() {
@@ -483,6 +515,9 @@ export class Player {
     pen.drawImage(image, corner.x, corner.y, width * zoom.scale, height * zoom.scale);
 
     const draft = this.draft?.frame === frame.index ? this.draft : undefined;
+    const replaces = this.draft?.replaces;
+    const replaced = frame.masks.find(([position]) => video.tracks[position].id === replaces)?.[1] ?? [];
+    const drafted = this.draft?.drawn?.(frame.index, replaced) ?? draft?.runs ?? [];
     const masks = frame.masks
       .map(([position, runs]) => ({
         track: video.tracks[position],
@@ -490,7 +525,7 @@ export class Player {
         area: areaOf(runs),
         selected: this.selected.has(video.tracks[position].id),
       }))
-      .filter(({ track }) => !draft?.runs.length || track.id !== draft.replaces)
+      .filter(({ track }) => !drafted.length || track.id !== replaces)
       .sort((a, b) => Number(a.selected) - Number(b.selected));
     const line = Math.round(density);
     const opacity = this.#toggles.f.checked ? this.#opacity.valueAsNumber / 100 : 0;
@@ -506,7 +541,7 @@ export class Player {
         line: this.#toggles.o.checked ? line + Number(selected) : 0,
       });
     }
-    if (draft) overlay.paint(draft.runs, { fill: DRAFT, opacity, outline: WHITE, line: line + 1 });
+    overlay.paint(drafted, { fill: DRAFT, opacity, outline: WHITE, line: line + 1 });
     overlay.drawTo(pen);
     pen.save();
     pen.translate(corner.x, corner.y);

@@ -1,10 +1,12 @@
 // The report: what a run was, and its videos in the player.
-import { counted, element, find } from "./dom.js";
+import { counted, element, find, nounFor } from "./dom.js";
 import { showDoubts } from "./doubts.js";
+import { shortNames } from "./ids.js";
 import { showOverview } from "./overview.js";
-import { Player } from "./player.js";
+import { Player, indicesOf } from "./player.js";
 
 /** @import { DoubtRanking, Jump } from "./doubts.js" */
+/** @import { Footage } from "./player.js" */
 /** @import { ReportedVideo } from "./overview.js" */
 /**
  * @typedef {object} Run run.json
@@ -19,7 +21,7 @@ import { Player } from "./player.js";
  * @property {DoubtRanking} doubts
  * @property {{videoId: string, errorType: string, message: string}[]} failures
  * @property {{step: string, computed: number, reused: number, seconds: number}[]} steps
- * @property {Record<string, string | number>[]} videos
+ * @property {(Record<"videoId" | "width" | "height" | "masks" | "tracks" | "segments", string | number> & {footage: Footage})[]} videos
  * @property {Record<string, Record<string, unknown>>} config
  * @property {Record<string, string>} versions
  * @property {Record<string, string>} digests
@@ -54,10 +56,17 @@ function showCounts() {
     `${run.startedAt} · ${run.seconds.toFixed(1)} s · ${run.framesPerSecond.toFixed(2)} frames/s · ` +
     `labelled by: ${run.labelledBy} · ${run.state === "done" ? "done" : "done, with skipped videos"}`;
   const { videos, skippedVideos, frames, masks, tracks, segments } = run.counts;
-  const cards = { videos, "skipped videos": skippedVideos, frames, masks, tracks, "training segments": segments };
-  for (const [label, value] of Object.entries(cards)) {
+  const cards = {
+    video: videos,
+    "skipped video": skippedVideos,
+    frame: frames,
+    mask: masks,
+    track: tracks,
+    "training segment": segments,
+  };
+  for (const [noun, value] of Object.entries(cards)) {
     const card = find("#cards").appendChild(element("div", undefined, "card"));
-    card.append(element("b", count(value)), element("span", label));
+    card.append(element("b", count(value)), element("span", nounFor(value, noun)));
   }
 }
 
@@ -104,7 +113,7 @@ function showHistogram() {
     const h = (low - 18) * (n / most);
     const range = `${(i / bins.length).toFixed(2)} to ${((i + 1) / bins.length).toFixed(2)}`;
     return `<rect x="${i * bar + 1}" y="${low - h}" width="${bar - 2}" height="${h}">
-      <title>${n} masks with a score from ${range}</title></rect>`;
+      <title>${counted(n, "mask")} with a score from ${range}</title></rect>`;
   });
   find("#histogram").innerHTML = `
     <svg viewBox="0 0 ${width} ${height}" width="100%" role="img" aria-label="Histogram of mask quality scores">
@@ -112,7 +121,7 @@ function showHistogram() {
       <text x="0" y="${height - 4}">0</text>
       <text x="${width / 2}" y="${height - 4}" text-anchor="middle">quality score</text>
       <text x="${width}" y="${height - 4}" text-anchor="end">1</text>
-      <text x="0" y="12">tallest bar: ${most} masks</text>
+      <text x="0" y="12">tallest bar: ${counted(most, "mask")}</text>
     </svg>`;
 }
 
@@ -121,7 +130,8 @@ function showTables() {
   for (const v of run.videos) {
     const { file, warnings } = data.sources[v.videoId];
     const size = `${v.width}×${v.height}`;
-    row("#all", [v.videoId, size, v.frames, v.masks, v.tracks, v.segments, file, warnings.join("; ")]);
+    const frames = indicesOf(v.footage.labelled).length;
+    row("#all", [v.videoId, size, frames, v.masks, v.tracks, v.segments, file, warnings.join("; ")]);
   }
   for (const [section, keys] of Object.entries(run.config)) {
     for (const [key, value] of Object.entries(keys)) {
@@ -154,14 +164,21 @@ function describe({ id, tracks }) {
  */
 function videoName(id) {
   const file = data.sources[id]?.file.replace(/\/$/, "").split("/").at(-1) ?? id;
+  // The id of a clip is the name of its file, followed by its times.
+  if (id.startsWith(`${file.replace(/\.[^.]*$/, "")}_`)) return id;
   return file === id || file.startsWith(`${id}.`) ? file : `${id}: ${file}`;
 }
 
 function showVideos() {
   const player = new Player(find("#player"));
   const videos = find("#videos", HTMLSelectElement);
+  const names = shortNames(
+    data.videos.map((v) => videoName(v.id)),
+    48,
+  );
   for (const v of data.videos) {
-    videos.append(new Option(`${videoName(v.id)} (${v.totalFrames} frames, ${counted(v.tracks.length, "track")})`));
+    const frames = counted(indicesOf(v.footage.labelled).length, "frame");
+    videos.append(new Option(`${names.get(videoName(v.id))} (${frames}, ${counted(v.tracks.length, "track")})`));
   }
   /** @param {number} index */
   const show = (index) => {

@@ -124,9 +124,10 @@ export class Timeline {
     }
     return this.#line(name, track, (pen, cell) => {
       pen.fillStyle = rgb(colour(track.id));
-      for (const [frame, score] of track.seen) {
+      for (const [frame, score, filled] of track.seen) {
+        const margin = filled ? 5 : 0;
         pen.globalAlpha = 0.35 + 0.65 * score;
-        pen.fillRect(frame * cell, 0, Math.max(1, cell - (cell > 4 ? 1 : 0)), pen.canvas.height);
+        pen.fillRect(frame * cell, margin, Math.max(1, cell - (cell > 4 ? 1 : 0)), pen.canvas.height - 2 * margin);
       }
     });
   }
@@ -139,7 +140,7 @@ export class Timeline {
   #line(name, track, painter) {
     const strip = element("canvas", undefined, "strip");
     strip.height = 16;
-    strip.title = "Click to go to a frame";
+    strip.title = `Click to go to a frame${track ? ". Thin parts are masks that FlowCut filled in" : ""}`;
     strip.onclick = (event) => {
       const { first, end } = this.#labelled;
       this.#onFrame(first + (event.offsetX / strip.clientWidth) * (end - first) - 0.5, track, event);

@@ -54,13 +54,18 @@ export async function download(name, query, file) {
 /** The server has waited in vain for another writer of the output, and has changed nothing. */
 const LOCKED = 423;
 
+/** A new idempotency key. `crypto.randomUUID` is missing on a page without TLS. */
+export const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join("-");
+
 /**
  * Sends a request, and repeats it for as long as another writer is at work in the output.
  * @param {string} name
  * @param {object} body
+ * @param {string} [key] the same for all attempts at one edit, which the server then applies once
  */
-export async function post(name, body) {
-  const options = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
+export async function post(name, body, key) {
+  const headers = { "Content-Type": "application/json", ...(key && { "Idempotency-Key": key }) };
+  const options = { method: "POST", headers, body: JSON.stringify(body) };
   for (;;) {
     try {
       return await (await send(`api/${name}`, options)).json();

@@ -1,6 +1,6 @@
 // One video in the player, with the edits that need frames, and the places to look at first.
 import { clamp, counted, find } from "../report/dom.js";
-import { Player } from "../report/player.js";
+import { Player, indicesOf } from "../report/player.js";
 import { get, report, tell } from "./api.js";
 import { Checklist } from "./checklist.js";
 import { ClickTool } from "./clicks.js";
@@ -15,6 +15,7 @@ import { isOpen, keyOf, store } from "./store.js";
 
 /** @import { Point } from "../report/zoom.js" */
 /** @import { Suspect } from "./checklist.js" */
+/** @import { PenTool } from "./pen.js" */
 /** @import { Card, Job } from "./store.js" */
 
 /**
@@ -73,11 +74,15 @@ export class Editor {
       all: ["#frame-complete", "#only-frame-complete"].map((id) =>
         button(id, () => this.#complete(this.#toComplete(this.#thisFrame))),
       ),
-      mend: button("#mend", () => this.#clicks.begin(this.#videos.value, "MEND", this.targets()[0])),
-      take: button("#take", () => this.#clicks.begin(this.#videos.value, "TAKE", this.targets()[0])),
+      mend: button("#mend", () => this.#begin("MEND")),
+      take: button("#take", () => this.#begin("TAKE")),
       focus: button("#focus", () => player.focusSelected()),
     };
-    button("#add", () => this.#clicks.begin(this.#videos.value, "ADD"));
+    button("#add", () => this.#begin("ADD"));
+    button("#use-sam", () => this.#clicks.use());
+    for (const tool of /** @type {PenTool[]} */ (["brush", "eraser", "polygon"])) {
+      button(`#use-${tool}`, () => this.#usePen(tool));
+    }
     button("#from", () => this.#mark({ first: player.frame }));
     button("#until", () => this.#mark({ end: player.frame + 1 }));
     this.#videos.onchange = () => {
@@ -276,7 +281,7 @@ export class Editor {
 
   leave() {
     this.#player.pause();
-    this.#clicks.end();
+    this.#clicks.leave();
   }
 
   /**
@@ -287,6 +292,7 @@ export class Editor {
   key(event) {
     const player = this.#player;
     const tracks = this.#video?.tracks ?? [];
+    if (this.#clicks.key(event)) return true;
     if (event.ctrlKey || event.metaKey) return false;
     if (event.key === "Escape" && this.#measuring.isOn) return this.#measuring.drawing.cancel();
     if (event.key === "Escape" && player.range) {
@@ -329,10 +335,12 @@ export class Editor {
       const video = await get("video", { video: id });
       if (request !== this.#request) return false;
       this.#video = video;
+      this.#videos.title = id;
       this.#epochs = new Map(store.videos.get(id)?.tracks.map((track) => [track.id, track.epoch]));
       const frame = arrive();
       const ids = new Set(video.tracks.map((track) => track.id));
       this.#player.selected = new Set([...this.#player.selected].filter((one) => ids.has(one)));
+      this.#clicks.follow(video);
       this.#player.show(video, framesOf(video), frame);
       this.#listSuspects(video);
       this.#changed();
@@ -396,9 +404,34 @@ export class Editor {
     if (this.#sample.isActive) this.#sample.click({ x, y });
     else if (this.#measuring.isOn) this.#measuring.drawing.click({ x, y });
     else if (this.#clicks.isActive) this.#clicks.click({ x, y, on: !other });
-    else if (this.isAdding && !other && !this.#player.trackAt(x, y))
-      void this.#marking.add(this.video ?? "", [{ x, y }]);
+    else if (this.isAdding && !other && !this.#player.trackAt(x, y)) this.#markObject([{ x, y }]);
     else this.#select(this.#player.trackAt(x, y), other);
+  }
+
+  /** @param {Point[]} points one on the object, or two corners of its box; without SAM, the first one begins a polygon */
+  #markObject(points) {
+    if (!this.#clicks.lacksSam) return void this.#marking.add(this.video ?? "", points);
+    this.#begin("ADD", "polygon");
+    if (points.length === 1) this.#clicks.click({ ...points[0], on: true });
+  }
+
+  /**
+   * @param {Job["kind"]} kind
+   * @param {PenTool} [tool]
+   */
+  #begin(kind, tool) {
+    if (!this.#video) return;
+    if (this.#isMarking) this.#clicks.name = this.#marking.name;
+    this.#clicks.begin(this.#video, kind, kind === "ADD" ? undefined : this.targets()[0], tool);
+  }
+
+  /** @param {PenTool} tool fixes the selected track, or adds an object if none is selected */
+  #usePen(tool) {
+    const selected = this.targets().length;
+    if (this.#clicks.isActive) this.#clicks.use(tool);
+    else if (selected === 1) this.#begin("MEND", tool);
+    else if (selected || tool === "eraser") tell("Select one track first.");
+    else this.#begin("ADD", tool);
   }
 
   /**
@@ -525,7 +558,7 @@ export class Editor {
     focus.disabled = !selected;
     this.#showComplete();
     if (!this.#clicks.isActive) {
-      this.#player.onBox = this.#isMarking ? (box) => this.#marking.add(this.video ?? "", box) : undefined;
+      this.#player.onBox = this.#isMarking ? (box) => this.#markObject(box) : undefined;
     }
     void this.#measuring.show(this.#mode === "measuring" ? this.#video : undefined);
     this.#pointOut();
@@ -533,25 +566,6 @@ export class Editor {
     this.#player.redraw();
     this.#onSelect();
   }
-}
-
-/**
- * The indices of the labelled frames, as LabelledFrames.java computes them.
- * @param {Video["footage"]["labelled"]} labelled
- */
-function indicesOf({ first, end, step, knots }) {
-  if (!knots) {
-    const indices = [];
-    for (let i = 0; Math.floor(first + i * step) < end; i++) indices.push(Math.floor(first + i * step));
-    return indices;
-  }
-  const indices = [first];
-  for (const [to, frame] of Object.entries(knots)) {
-    const from = indices[indices.length - 1];
-    const steps = Number(to) - (indices.length - 1);
-    for (let i = 1; i <= steps; i++) indices.push(from + Math.floor((i * (frame - from)) / steps));
-  }
-  return indices;
 }
 
 /**

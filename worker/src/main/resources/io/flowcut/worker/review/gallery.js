@@ -334,7 +334,7 @@ export class Gallery {
     };
     const name = track.name === "object" ? [] : [element("b", track.name)];
     upper.replaceChildren(
-      element("span", `${track.id} · ${track.video}`, "where"),
+      element("span", `${track.id} · ${store.shortName(track.video)}`, "where"),
       element("span", values[this.#sort.value] ?? track.score.toFixed(2), "value"),
     );
     lower.replaceChildren(...name, element("span", track.why.split(";")[0], "why"));

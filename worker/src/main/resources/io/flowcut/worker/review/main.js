@@ -76,10 +76,7 @@ button("#next-video", () => {
   if (!next) return tell("All videos are complete.");
   void editor.open(next.id);
 });
-button("#to-sample", () => {
-  show("sample");
-  void editor.openSample();
-});
+button("#to-sample", () => enter("sample"));
 button("#to-gallery", () => show("gallery"));
 button("#to-player", () =>
   view === gallery && gallery.targets().length ? openTrack(gallery.targets()[0]) : enter("player"),
@@ -92,6 +89,11 @@ const edits = () => (editor.mode === "measuring" ? editor.arena : store);
 
 /** @param {Mode} mode shows the video that was shown last, or the one that the gallery is filtered by */
 function enter(mode) {
+  if (mode === "gallery") return show(mode);
+  if (mode === "sample") {
+    show(mode);
+    return void editor.openSample();
+  }
   const video = (view === gallery && gallery.video) || editor.video || [...store.videos.keys()][0];
   if (!video) return;
   show(mode);
@@ -159,6 +161,8 @@ function openTrack(track) {
 
 /** @param {Mode} mode */
 function show(mode) {
+  // Each view is an entry of the browser's history, so that Back returns to the one before.
+  if (history.state !== mode) history[history.state ? "pushState" : "replaceState"](mode, "");
   view = mode === "gallery" ? gallery : editor;
   find("#gallery").hidden = find("#gallery-tools").hidden = view !== gallery;
   find("#editor").hidden = view !== editor;
@@ -237,11 +241,12 @@ document.addEventListener("keydown", (event) => {
   if (obeyed) event.preventDefault();
 });
 // The second click of a double click would act on what the first one has brought up, which the person has not seen.
+// That does no harm with buttons that only take a step which can be taken back, and people click these in quick succession.
 document.addEventListener(
   "click",
   (event) => {
     const pressed = event.target instanceof Element && event.target.closest("button");
-    if (!pressed || event.detail < 2) return;
+    if (!pressed || event.detail < 2 || "repeats" in pressed.dataset) return;
     event.preventDefault();
     event.stopPropagation();
     pressed.blur();
@@ -267,20 +272,25 @@ store.addEventListener("saved", (event) => {
   const selected = view === editor && editor.selectSaved(job);
   tell(outcome(job) + (selected ? ". It is selected; press N to set its class." : ` of ${job.video}`));
 });
+addEventListener("popstate", () => enter(history.state ?? "gallery"));
 addEventListener("pagehide", () =>
   sessionStorage.setItem(location.pathname, view === editor ? JSON.stringify(editor.place) : ""),
 );
-show("gallery");
 void begin();
 
 /** Comes back to the place before a reload. Videos without tracks begin where objects are marked. */
 async function begin() {
-  await store.watch();
   const before = sessionStorage.getItem(location.pathname);
-  if (!before) while (store.state?.changes.unread && !store.tracks.size) await new Promise((go) => setTimeout(go, 100));
-  const [video] = store.videos.keys();
-  if (!before && (store.tracks.size || !video)) return;
-  const place = before ? JSON.parse(before) : { video, mode: "marking" };
-  show(place.mode === "sample" ? "player" : place.mode);
-  await editor.resume(place);
+  /** @type {Editor["place"] | undefined} */
+  const place = before ? JSON.parse(before) : undefined;
+  const mode = place?.mode ?? "gallery";
+  history.replaceState(mode, "");
+  show(mode);
+  await store.watch();
+  if (editor.mode !== mode) return;
+  if (place) return mode === "sample" || !place.video ? enter(mode) : editor.resume(place);
+  while (store.state?.changes.unread && !store.tracks.size) await new Promise((go) => setTimeout(go, 100));
+  if (store.tracks.size || !store.videos.size) return;
+  history.replaceState("marking", "");
+  enter("marking");
 }

@@ -60,7 +60,7 @@ export class Marking {
   }
 
   /** The class of new objects, or empty. Until the person chooses, it is the only one that the labels have. */
-  get #name() {
+  get name() {
     const classes = store.state?.changes.classes ?? [];
     return this.#chosen ?? (classes.length === 1 ? classes[0] : "");
   }
@@ -72,7 +72,7 @@ export class Marking {
   }
 
   #showClass() {
-    caption(find("#mark-class"), this.#name ? `Class of new objects: ${this.#name}` : "Set the class of new objects…");
+    caption(find("#mark-class"), this.name ? `Class of new objects: ${this.name}` : "Set the class of new objects…");
   }
 
   /**
@@ -89,7 +89,7 @@ export class Marking {
     const frames = find("#mark-propagate", HTMLInputElement).checked
       ? (range ?? { first: 0, end: LAST_FRAME })
       : { first: frame, end: frame + 1 };
-    const name = this.#name;
+    const name = this.name;
     const pointer = { video, frame, place: between(points[0], points[points.length - 1]), text: "…" };
     this.waiting.add(pointer);
     this.#onChange();

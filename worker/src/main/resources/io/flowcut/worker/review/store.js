@@ -1,5 +1,6 @@
 // The tracks as the server has them, and the edits that change them. Requests go one after the other, in the order of the keys pressed.
-import { Refusal, get, messageOf, post, report, tell } from "./api.js";
+import { shortNames } from "../report/ids.js";
+import { Refusal, get, messageOf, newKey, post, report, tell } from "./api.js";
 import { askToSkip, choose } from "./questions.js";
 
 /** @import { Place } from "../report/zoom.js" */
@@ -21,6 +22,7 @@ import { askToSkip, choose } from "./questions.js";
  * @property {string} video
  * @property {string} key unique among all videos
  * @property {number} epoch changes when another object gets its number
+ * @property {number} edition changes also when somebody else edits it
  *
  * @typedef {object} Cards a video
  * @property {string} id
@@ -53,10 +55,14 @@ import { askToSkip, choose } from "./questions.js";
  * @property {number} minSimilarity
  * @property {number} step
  *
- * @typedef {{kind: string} & Record<string, string | number | boolean>} Action as Edit.java has it
+ * @typedef {{kind: string} & Record<string, unknown>} Action as Edit.java has it
+ * @typedef {{key: string, targets?: {video: string, revision?: string, tracks: number[]}[]}} Request an edit, with the targets that it was last sent with
  * @typedef {{step: number, text: string, videos: string[], round: number}} Step
  * @typedef {{what: string, why: string, again?: () => Promise<void>}} Failure an edit that was not saved, with its work if another attempt may succeed
  */
+
+/** The characters of a video's id that a tile has room for. */
+const SHORT_NAME = 14;
 
 /**
  * @param {string} video
@@ -86,11 +92,11 @@ export function outcome({ kind, track, saved, total }) {
  */
 export function progressOf(video) {
   const { id, tracks, complete } = video;
-  if (isDone(video)) return `✓ ${id}`;
+  if (isDone(video)) return `✓ ${store.shortName(id)}`;
   const checked = `${tracks.filter((track) => track.checked).length}/${tracks.length}`;
   const waiting = store.waitingIn(id).length;
   const more = waiting ? `, ${waiting} in the queue` : complete ? `, ${Math.floor(100 * complete)}% complete` : "";
-  return `${id} · ${checked}${more}`;
+  return `${store.shortName(id)} · ${checked}${more}`;
 }
 
 /** @param {Cards} video */
@@ -138,6 +144,8 @@ class Store extends EventTarget {
    * @type {Set<number>}
    */
   #marked = new Set();
+  /** @type {Map<string, string> | undefined} */
+  #shortNames;
   #epochs = 0;
   /** Counts the rounds of learning that have ended since the page was opened. */
   #round = 0;
@@ -167,6 +175,15 @@ class Store extends EventTarget {
   }
 
   /**
+   * The id of a video, shortened to the room of a tile without the loss of what tells it from the others.
+   * @param {string} video
+   */
+  shortName(video) {
+    this.#shortNames ??= shortNames([...this.videos.keys()], SHORT_NAME);
+    return this.#shortNames.get(video) ?? video;
+  }
+
+  /**
    * The marked objects that the labels of a video still lack.
    * @param {string} video
    */
@@ -186,14 +203,15 @@ class Store extends EventTarget {
     // The page does not show a waiting edit yet, so the person may ask for it again. A second swap would undo the first.
     const signature = JSON.stringify([action, tracks.map(({ key }) => key), video]);
     if (this.#waiting?.signature === signature) return this.#waiting.saved;
+    const request = { key: newKey() };
     const saved = this.save(text, async () => {
       const videos = [...new Set([...(video ? [video] : []), ...tracks.map((track) => track.video)])];
-      const state = await this.#send(action, tracks, videos).catch(async (error) => {
+      const state = await this.#send(action, tracks, videos, request).catch(async (error) => {
         if (error.status !== 428) throw error;
         // The question is about the first video that has one.
         if (videos.length > 1) throw new Refusal(400, "Restore corrections of an earlier version one video at a time.");
         const answer = await choose("Remove these tracks?", error.message, { "": "Keep them", remove: "Remove them" });
-        return answer ? this.#send({ kind: "restore-confirmed" }, tracks, videos) : undefined;
+        return answer ? this.#send({ kind: "restore-confirmed" }, tracks, videos, request) : undefined;
       });
       if (!state) return tell("Nothing was restored.");
       this.undone = [];
@@ -208,38 +226,62 @@ class Store extends EventTarget {
   }
 
   /**
+   * Saves drawn masks, or reports why not.
+   * @param {Action & {purpose: Job["kind"]}} action
+   * @param {string} video
+   * @param {Card} [track] the one that is mended or taken from, as the person saw it
+   * @returns {Promise<boolean>} whether they were saved
+   */
+  async draw(action, video, track) {
+    const job = { video, kind: action.purpose, track: track?.id ?? 0 };
+    const ids = () => this.videos.get(video)?.tracks.map(({ id }) => id) ?? [];
+    /** @type {number[]} */
+    let before = [];
+    void this.inTurn(async () => void (before = ids()));
+    const text = { ADD: "Drew an object", MEND: `Fixed track ${job.track}`, TAKE: taskOf(job) }[job.kind];
+    if (!(await this.edit(action, track ? [track] : [], text, video))) return false;
+    const saved = ids().find((id) => !before.includes(id));
+    if (saved) this.dispatchEvent(new CustomEvent("saved", { detail: { ...job, saved } }));
+    return true;
+  }
+
+  /**
    * Sends an edit, and sends it again if others have changed its videos but not its tracks.
    * @param {Action} action
    * @param {Card[]} tracks
    * @param {string[]} videos
+   * @param {Request} request
    * @returns {Promise<State>}
    */
-  async #send(action, tracks, videos) {
-    const targets = videos.map((id) => ({
+  async #send(action, tracks, videos, request) {
+    // After a lost reply, the tracks may have changed by this very edit. Only the server can tell, so it gets the same request.
+    const targets = (request.targets ??= videos.map((id) => ({
       video: id,
       revision: this.videos.get(id)?.revision,
-      tracks: tracks.filter((track) => track.video === id).map((track) => this.#present(track).id),
-    }));
-    return post("edit", { edit: { action, targets }, since: this.#version }).catch(async (error) => {
+      tracks: tracks.filter((track) => track.video === id).map((track) => this.#present(track, "edition").id),
+    })));
+    return post("edit", { edit: { action, targets }, since: this.#version }, request.key).catch(async (error) => {
       if (error.status !== 409) throw error;
       const seen = tracks.map((track) => facts(this.#present(track)));
       const waiting = this.waitingIn(videos[0]).length;
       await this.#poll();
       if (targets.every(({ video, revision }) => this.videos.get(video)?.revision === revision)) throw error;
       if (tracks.some((track, i) => facts(this.#present(track)) !== seen[i])) throw error;
-      // An edit without tracks is about all of them, so only the queue may have changed them.
-      if (!tracks.length && this.waitingIn(videos[0]).length >= waiting) throw error;
-      return this.#send(action, tracks, videos);
+      // An edit without tracks is about all of them, so only the queue may have changed them. A new object is about none.
+      if (!tracks.length && action.kind !== "draw" && this.waitingIn(videos[0]).length >= waiting) throw error;
+      request.targets = undefined;
+      return this.#send(action, tracks, videos, request);
     });
   }
 
   /**
    * A track as it is now, unless it is another one than the person saw.
    * @param {Card} track
+   * @param {"epoch" | "edition"} by what must have stayed the same
    */
-  #present(track) {
+  #present(track, by = "epoch") {
     const now = this.tracks.get(track.key);
-    if (now?.epoch === track.epoch) return now;
+    if (now?.[by] === track[by]) return now;
     throw new Refusal(409, `Nothing was saved: track ${track.id} of ${track.video} has changed in the meantime.`);
   }
 
@@ -249,11 +291,14 @@ class Store extends EventTarget {
    * @param {Card} [track] the one that it mends or takes from, as the person saw it
    */
   mark(request, track) {
+    const key = newKey();
+    /** @type {Awaited<ReturnType<typeof request>>} */
+    let object;
     return this.save("Marked an object", async () => {
-      const object = await request();
+      object ??= await request();
       if (!object) return;
       if (track) this.#present(track);
-      const { step } = await post("propagate", object);
+      const { step } = await post("propagate", object, key);
       this.#marked.add(step);
       this.undone = [];
       this.done.push({ step, text: taskOf(object), videos: [object.video], round: this.#round });
@@ -306,8 +351,9 @@ class Store extends EventTarget {
     if (!last) return;
     // What others have done must not be taken for the effect of this step.
     await this.#poll();
+    const body = { step: last.step, since: this.#version };
     /** @type {State | undefined} */
-    const state = await post("undo", { step: last.step, since: this.#version }).catch(async (error) => {
+    const state = await post("undo", body, `undo-${last.step}`).catch(async (error) => {
       if (error.status !== 409) throw error;
       await this.#poll();
       if (last.round !== this.#round) {
@@ -444,9 +490,12 @@ class Store extends EventTarget {
       const key = keyOf(video.id, track.id);
       const before = this.tracks.get(key);
       const same = before && (!foreign || before.look === track.look || areAlike(before, track));
-      Object.assign(track, { video: video.id, key, epoch: same ? before.epoch : ++this.#epochs });
+      const epoch = same ? before.epoch : ++this.#epochs;
+      const edition = same && (!foreign || facts(before) === facts(track)) ? before.edition : ++this.#epochs;
+      Object.assign(track, { video: video.id, key, epoch, edition });
     }
     this.#forgetTracks(video.id);
+    if (!this.videos.has(video.id)) this.#shortNames = undefined;
     this.videos.set(video.id, video);
     for (const track of video.tracks) this.tracks.set(track.key, track);
   }

@@ -72,6 +72,10 @@ final class Browser implements AutoCloseable {
         driver.navigate().refresh();
     }
 
+    void back() {
+        driver.navigate().back();
+    }
+
     Object run(String script, Object... arguments) {
         return driver.executeScript(script, arguments);
     }
@@ -101,13 +105,20 @@ final class Browser implements AutoCloseable {
 
     /** Clicks twice as a slow hand does, so the page has answered the first click before the second comes. */
     void doubleClick(String selector, FailableRunnable<Exception> between) throws Exception {
+        clickInARow(selector, 2, between);
+    }
+
+    /** Clicks several times so quickly that the browser counts the clicks as one gesture. */
+    void clickInARow(String selector, int times, FailableRunnable<Exception> between) throws Exception {
         await(selector, "");
         List<?> middle = (List<?>) run("""
                 const { x, y, width, height } = document.querySelector(arguments[0]).getBoundingClientRect();
                 return [x + width / 2, y + height / 2]""", selector);
         clickAt(middle, 1);
-        between.run();
-        clickAt(middle, 2);
+        for (int count = 2; count <= times; count++) {
+            between.run();
+            clickAt(middle, count);
+        }
     }
 
     private void clickAt(List<?> point, int count) {
@@ -202,6 +213,18 @@ final class Browser implements AutoCloseable {
 
     void typeWithShift(CharSequence key) {
         new Actions(driver).keyDown(Keys.SHIFT).sendKeys(key).keyUp(Keys.SHIFT).perform();
+    }
+
+    /** Lets the server answer the next request of a kind, and makes the page believe that the connection has failed. */
+    void loseReplyTo(String name) {
+        run("""
+                const ask = fetch;
+                window.fetch = async (url, options) => {
+                  const response = await ask(url, options);
+                  if (url !== 'api/' + arguments[0]) return response;
+                  window.fetch = ask;
+                  throw new TypeError('Failed to fetch');
+                };""", name);
     }
 
     /** Exceptions and violations of the content policy since the last call. Refused requests are not among them. */

@@ -8,11 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.OutputNames;
+import io.flowcut.activities.objects.Rle;
 import io.flowcut.worker.endtoend.Outputs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -169,13 +171,7 @@ window.fetch = async (url, options) =>
     void aSwapIsNotUndoneByADoubleClickOrByAskingAgainWhileItWaits() throws Exception {
         try (Reviewed review = open(1, 2)) {
             List<?> before = List.of(Labels.masks(annotations, FIRST, 1), Labels.masks(annotations, FIRST, 2));
-            browser.click(tile(FIRST, 1));
-            browser.type(Keys.ENTER);
-            browser.await("#frame", "of 0–5");
-            browser.typeWithShift(Keys.ARROW_RIGHT);
-            browser.typeWithShift(Keys.ARROW_DOWN);
-            browser.await("#frame", "frame 5 of");
-            browser.await("#swap:enabled", "");
+            selectBothInTheLastFrame();
 
             browser.doubleClick("#swap", () -> browser.await("#toast", "Swapped"));
             browser.await("#status", SAVED);
@@ -185,6 +181,153 @@ window.fetch = async (url, options) =>
             browser.await("#status", SAVED);
             assertThat(Labels.masks(annotations, FIRST, 1)).isEqualTo(before.get(0));
         }
+    }
+
+    private static void selectBothInTheLastFrame() throws Exception {
+        browser.click(tile(FIRST, 1));
+        browser.type(Keys.ENTER);
+        browser.await("#frame", "of 0–5");
+        browser.typeWithShift(Keys.ARROW_RIGHT);
+        browser.typeWithShift(Keys.ARROW_DOWN);
+        browser.await("#frame", "frame 5 of");
+        browser.await("#swap:enabled", "");
+    }
+
+    @Test
+    void aSwapAndItsUndoWhoseRepliesAreLostAreAppliedOnce() throws Exception {
+        try (Reviewed review = open(1, 2)) {
+            Map<Integer, Rle> first = Labels.masks(annotations, FIRST, 1);
+            Map<Integer, Rle> second = Labels.masks(annotations, FIRST, 2);
+            selectBothInTheLastFrame();
+            browser.loseReplyTo("edit");
+            browser.type("w");
+            browser.await("#progress", "2 of 2 tracks checked");
+            browser.press("Try again");
+            browser.await("#toast", "Swapped");
+            browser.await("#status", SAVED);
+            assertThat(Labels.masks(annotations, FIRST, 1))
+                    .containsEntry(4, first.get(4))
+                    .containsEntry(5, second.get(5));
+
+            browser.loseReplyTo("undo");
+            browser.type("z");
+            browser.press("Dismiss");
+            browser.type("z");
+            browser.await("#toast", "Undone");
+            browser.await("#status", SAVED);
+            assertThat(Labels.masks(annotations, FIRST, 1)).isEqualTo(first);
+            browser.await("#undo:disabled", "");
+        }
+    }
+
+    @Test
+    void aClassDialogThatWasOpenWhileAnotherTabNamedItsTrackIsRefused() throws Exception {
+        try (Reviewed review = open(1, 2)) {
+            browser.click(tile(FIRST, 1));
+            browser.type("n", "ant");
+            browser.inAnotherTab(review.address, () -> {
+                name(FIRST, 1, "bee");
+                browser.await(".tile b", "bee");
+            });
+            browser.await(".tile b", "bee");
+            browser.type(Keys.ENTER);
+            browser.await("#failures", "track 1 of " + FIRST + " has changed in the meantime");
+            review.awaitLabels();
+            assertThat(names()).containsExactlyInAnyOrder("bee", "object");
+
+            browser.press("Dismiss");
+            name(FIRST, 1, "ant");
+            browser.await(".tile b", "ant");
+        }
+    }
+
+    @Test
+    void fourQuickClicksOnUndoAreFourSteps() throws Exception {
+        try (Reviewed review = open(1, 5)) {
+            browser.type("a", "a", "a", "a", "a");
+            browser.await("#progress", "5 of 5 tracks checked");
+            browser.clickInARow("#undo", 4, () -> Thread.sleep(350));
+            browser.await("#status", SAVED);
+            browser.await("#progress", "1 of 5 tracks checked");
+        }
+    }
+
+    @Test
+    void aClassThatIsUndoneOrCorrectedIsInNoExport() throws Exception {
+        try (Reviewed review = open(1, 2)) {
+            name(FIRST, 1, "pgi");
+            awaitClasses("object", "pgi");
+            browser.type("z");
+            awaitClasses("object");
+
+            name(FIRST, 1, "pgi");
+            awaitClasses("object", "pgi");
+            name(FIRST, 2, "cow");
+            awaitClasses("object", "pgi", "cow");
+            name(FIRST, 1, "pig");
+            awaitClasses("object", "cow", "pig");
+        }
+        assertThat(names()).containsExactlyInAnyOrder("pig", "cow");
+        succeed("export", out.toString(), "--format=coco", "--out=" + folder.resolve("coco.json"));
+        succeed("export", out.toString(), "--format=yolo", "--out=" + folder.resolve("yolo"));
+        assertThat(Labels.names(Labels.json(folder.resolve("coco.json"))).values())
+                .containsExactly("object", "cow", "pig");
+        assertThat(folder.resolve("yolo/data.yaml")).content().contains("pig").doesNotContain("pgi");
+    }
+
+    private void awaitClasses(String... classes) throws Exception {
+        Reviewed.await(
+                "the classes " + List.of(classes),
+                () -> Labels.json(annotations)
+                        .get("categories")
+                        .findValuesAsText("name")
+                        .equals(List.of(classes)));
+    }
+
+    @Test
+    void aReloadKeepsTheViewAndBackReturnsToTheOneBefore() throws Exception {
+        try (Reviewed review = open(1, 2)) {
+            browser.click("#to-player");
+            browser.click("#to-sample");
+            judge("y", "1/2");
+            browser.reload();
+            browser.await("#to-sample[aria-pressed=true]", "");
+            judge("y", "2/2");
+
+            browser.back();
+            browser.await("#to-player[aria-pressed=true]", "");
+            browser.await("#frame", "of 0–5");
+            browser.back();
+            browser.await("#to-gallery[aria-pressed=true]", "");
+            browser.awaitCount(".tile", 2);
+        }
+    }
+
+    @Test
+    void clipsOfARecordingWithALongNameAreToldApartAndCountTheirOwnFrames() throws Exception {
+        String recording = "north-gate-camera-of-the-lower-meadow-2027-01-09-evening";
+        Path frames = Files.move(Outputs.clip(folder.resolve("demo"), 12), folder.resolve(recording));
+        Path list = Files.writeString(
+                folder.resolve("clips.csv"), "path,start,end\n%1$s,0f,4f\n%1$s,6f,12f\n".formatted(frames));
+        out = folder.resolve("labels");
+        Outputs.Run run = Outputs.label(list.toString(), out.toString());
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        try (Reviewed review = new Reviewed(out.toString(), "models.cache=" + folder.resolve("models"))) {
+            browser.open(review.address);
+            browser.await(".tile .where", "…0f-4f");
+            browser.await(".tile .where", "…6f-12f");
+            assertThat(browser.run(
+                            "return [...document.querySelectorAll('.where')].some(e => e.scrollWidth > e.clientWidth)"))
+                    .as("a name is cut off")
+                    .isEqualTo(false);
+            browser.click("#to-player");
+            assertThat(browser.run("return videos.textContent").toString()).contains("…0f-4f", "…6f-12f");
+        }
+        browser.open(out.resolve("report.html").toUri());
+        browser.await("#frame", "frame 0");
+        assertThat(browser.run("return videos.textContent").toString()).contains("0f-4f (4 frames", "6f-12f (6 frames");
+        assertThat(browser.run("return [...document.querySelector('#all').rows].map(row => row.cells[2].textContent)"))
+                .isEqualTo(List.of("frames", "4", "6"));
     }
 
     @Test
