@@ -81,15 +81,4 @@ public record BoxedMask(Box box, BinaryMask inside) {
         Box part = seen.moved(-box.left(), -box.top());
         return Rle.encode(inside.cut(part)).placed(seen.left(), seen.top(), width, height);
     }
-
-    /** The IoU of two masks that are not empty, with the centres of their boxes on each other. */
-    public static double shapeIou(Rle first, Rle second) {
-        BoxedMask one = of(first);
-        BoxedMask other = of(second);
-        Box from = one.box();
-        Box to = other.box();
-        double across = (to.left() + to.right() - from.left() - from.right()) / 2.0;
-        double down = (to.top() + to.bottom() - from.top() - from.bottom()) / 2.0;
-        return one.moved(across, down).iou(other);
-    }
 }

@@ -47,6 +47,16 @@ public record ColumnMask(Box box, int[] columns, int[] edges) {
         return new ColumnMask(box.moved((int) Math.round(x), (int) Math.round(y)), columns, edges);
     }
 
+    /** The IoU of two masks that are not empty, with the centres of their boxes on each other. */
+    public static double shapeIou(Rle first, Rle second) {
+        Box from = first.box();
+        Box to = second.box();
+        double across = (to.left() + to.right() - from.left() - from.right()) / 2.0;
+        double down = (to.top() + to.bottom() - from.top() - from.bottom()) / 2.0;
+        int shared = of(first).moved(across, down).intersection(of(second));
+        return shared == 0 ? 0 : (double) shared / (first.area() + second.area() - shared);
+    }
+
     /** The number of pixels that both have. */
     public int intersection(ColumnMask other) {
         Box both = box.within(other.box);

@@ -48,7 +48,7 @@ public record Ellipse(double x, double y, double major, double minor, double cos
         mask.forEachColumnRun((x, top, length) -> {
             sums.add(x + 0.5, top + length / 2.0, length);
             sums.sumXx += length / 12.0;
-            sums.sumYy += Math.pow(length, 3) / 12;
+            sums.sumYy += (double) length * length * length / 12;
         });
         return sums.ellipse(0);
     }

@@ -1,6 +1,6 @@
 package io.flowcut.activities.track;
 
-import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.ColumnMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.HungarianAssignment;
 import io.flowcut.activities.objects.Rle;
@@ -57,6 +57,6 @@ public record MaskMatcher(double minIou) {
         if (iou > minIou || first.area() == 0 || second.area() == 0) {
             return iou;
         }
-        return BoxedMask.shapeIou(first, second);
+        return ColumnMask.shapeIou(first, second);
     }
 }

@@ -1,7 +1,5 @@
 package io.flowcut.activities.track;
 
-import com.google.common.primitives.Doubles;
-import com.google.common.primitives.Floats;
 import io.flowcut.activities.objects.Ellipse;
 import io.flowcut.activities.objects.Embedding;
 import io.flowcut.activities.objects.FrameObject;
@@ -36,7 +34,9 @@ record Traits(double frames, Spread area, Spread width, Spread appearance) {
                 return other;
             }
             double[] both = new double[mean.length];
-            Arrays.setAll(both, i -> mean[i] + share * (other.mean[i] - mean[i]));
+            for (int i = 0; i < both.length; i++) {
+                both[i] = mean[i] + share * (other.mean[i] - mean[i]);
+            }
             return new Spread(both, (1 - share) * (variance + share * squares(other)) + share * other.variance);
         }
 
@@ -59,9 +59,17 @@ record Traits(double frames, Spread area, Spread width, Spread appearance) {
         Embedding embedding = object.embedding();
         double[] appearance = embedding == null
                 ? Arrays.stream(object.colours().shares()).map(Math::sqrt).toArray()
-                : Doubles.toArray(Floats.asList(embedding.values()));
+                : toDoubles(embedding.values());
         return new Traits(
                 1, new Spread(new double[] {area}, 0), new Spread(new double[] {width}, 0), new Spread(appearance, 0));
+    }
+
+    private static double[] toDoubles(float[] values) {
+        double[] doubles = new double[values.length];
+        for (int i = 0; i < values.length; i++) {
+            doubles[i] = values[i];
+        }
+        return doubles;
     }
 
     /** The same with those of some sightings that show an object alone. */

@@ -28,7 +28,12 @@ public final class JsonLines implements AutoCloseable {
     public JsonLines(ArtifactStore store) {
         sink = store.create(MEDIA_TYPE);
         try {
-            out = new GZIPOutputStream(sink.stream(), 1 << 16);
+            // The default level would take a third of the time of matching, and save only a sixth of the size.
+            out = new GZIPOutputStream(sink.stream(), 1 << 16) {
+                {
+                    def.setLevel(Deflated.FAST);
+                }
+            };
         } catch (IOException e) {
             throw unwritable(e);
         }

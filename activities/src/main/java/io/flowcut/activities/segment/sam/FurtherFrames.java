@@ -1,7 +1,7 @@
 package io.flowcut.activities.segment.sam;
 
 import com.google.common.primitives.Ints;
-import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.ColumnMask;
 import io.flowcut.activities.objects.Rle;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -73,6 +73,6 @@ final class FurtherFrames {
         if (from.isEmpty() || to.isEmpty()) {
             return from.isEmpty() && to.isEmpty() ? 0 : 1;
         }
-        return 1 - (2 * BoxedMask.shapeIou(from.get(), to.get()) + from.get().iou(to.get())) / 3;
+        return 1 - (2 * ColumnMask.shapeIou(from.get(), to.get()) + from.get().iou(to.get())) / 3;
     }
 }

@@ -5,7 +5,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.runtime.Model;
 import io.flowcut.activities.models.runtime.ModelRuntime;
 import io.flowcut.activities.models.sam2.Sam;
-import io.flowcut.activities.objects.BoxedMask;
+import io.flowcut.activities.objects.ColumnMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.workflows.video.Box;
@@ -50,7 +50,7 @@ public final class PromptFollower implements AutoCloseable {
      */
     private record Followed(ObjectFollower follower, FrameRange range, Rle shape, int steps) {
         Followed atNextKeyFrame() {
-            double alike = follower.expected().isEmpty() ? 1 : BoxedMask.shapeIou(shape, follower.recent());
+            double alike = follower.expected().isEmpty() ? 1 : ColumnMask.shapeIou(shape, follower.recent());
             return new Followed(follower, range, follower.recent(), alike < FAST ? STEPS : alike < CHANGING ? 2 : 1);
         }
     }
