@@ -72,6 +72,7 @@ final class SharedFrames implements AutoCloseable {
     }
 
     /** Takes the first place that is large enough, so that few pages are ever touched. */
+    @SuppressWarnings("MustBeClosedChecker") // close() closes the arena
     private long take(int bytes) throws IOException {
         if (!channel.isOpen()) {
             throw new IOException("the shared memory is closed");
