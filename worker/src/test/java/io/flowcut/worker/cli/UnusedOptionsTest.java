@@ -28,6 +28,7 @@ class UnusedOptionsTest extends CommandTest {
     private static final List<String> REFUSED = """
             export . --out=./e --format=table --every=2
             export . --out=./e --format=rle --complete
+            export . --out=./e --format=cvat --skip-filled
             export . --out=./e --format=ctc --classes
             export . --out=./e --format=yolo --split=val
             export . --out=./e --format=yolo --arena=a.yaml
