@@ -170,11 +170,13 @@ def cells(name: str, tiny: bool, shared: Path, out: Path) -> list[str]:
     row = ROWS[name]
     for model in row.models:
         flowcut("models", "add", model)
-    counts = [SHORT] if tiny else [SHORT, row.count]
+    # The first run may build FlowCut or download weights, so its time does not count.
+    counts = [SHORT] if tiny else [SHORT, SHORT, row.count]
     results = [run(row, count, shared, out, out / f"{name}-{count}") for count in counts]
-    short, last = results[0], results[-1]
+    last = results[-1]
     speed = cpu = load = score = ""
     if not tiny:
+        short = results[1]
         more = last.count - short.count
         speed = f"{more / (last.seconds - short.seconds):.0f}"
         cpu = f"{1000 * (last.cpu_seconds - short.cpu_seconds) / more:.1f}"
