@@ -138,7 +138,7 @@ public final class TrainModelImpl extends StagedWorkflow implements RequestWorkf
             }
             int next = finished.size() + 1;
             enter("predict");
-            String output = request.output() + "rounds/" + next + "/";
+            String output = request.folder("rounds/" + next);
             data = TRAINER.to("Predict the pseudo-labels of round " + next)
                     .predictLabels(
                             new LabelsRequest(data, config, result.model().files(), next, output));

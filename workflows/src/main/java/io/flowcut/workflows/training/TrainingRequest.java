@@ -79,4 +79,9 @@ public record TrainingRequest(
             return new TrainingState(startedMillis, begunMillis, first, data, later, finished);
         }
     }
+
+    /** The URI of a folder in the output. The output's own URI ends with a slash only on a disk. */
+    public String folder(String path) {
+        return output + (output.endsWith("/") ? "" : "/") + path + "/";
+    }
 }

@@ -157,7 +157,7 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
     public String publishModel(PublishRequest request) {
         calls.add("publish " + request.best());
         published = request;
-        return request.output() + "model/";
+        return request.output().replaceFirst("/?$", "/model/");
     }
 
     @Override

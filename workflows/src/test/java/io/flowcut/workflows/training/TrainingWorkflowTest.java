@@ -112,7 +112,7 @@ class TrainingWorkflowTest {
         return new TrainingRequest(
                 "t",
                 "file:/data/",
-                "file:/out/",
+                "file:/out",
                 config,
                 Optional.of("flowcut"),
                 false,
@@ -246,7 +246,7 @@ class TrainingWorkflowTest {
         // Two validations a round: the second round is better than the first, the third is not.
         steps.figure = request -> request.data().uri().equals("file:/data/")
                 ? 0.4
-                : request.data().uri().endsWith("rounds/2/") ? 0.6 : 0.5;
+                : request.data().uri().equals("file:/out/rounds/2/") ? 0.6 : 0.5;
         TrainResult result = start(environment).trainModel(request(20, 0, 0, 5));
         assertThat(steps.published.rounds()).extracting(RoundResult::counts).containsExactly(true, true, false);
         assertThat(result.round()).isEqualTo(2);
