@@ -65,7 +65,7 @@ public record TrackingRules(
         TIMED_GAPS,
         /**
          * Each mask is one whole object as a network saw it. It is never divided, may overlap others, and is linked even if it is seen once.
-         * Links need more overlap and depend less on colours.
+         * Its links depend less on colours, and need less overlap unless it is {@link #PROPAGATED}.
          */
         WHOLE,
         /** The masks between every third frame are derived from those frames, and share their mistakes, so gaps may be three times as long. */
@@ -166,7 +166,7 @@ public record TrackingRules(
         return properties.contains(Property.WHOLE);
     }
 
-    /** Whether a network finds the masks of each frame anew. */
+    /** Whether a network finds the masks of each frame without those of other frames. */
     public boolean detectsMasks() {
         return hasOwnMasks() && !properties.contains(Property.PROPAGATED);
     }
