@@ -71,8 +71,9 @@
     <!-- The newest one whose bindings for PyTorch are on Maven Central. -->
     <djl.version>0.36.0</djl.version>
     <pytorch.version>2.7.1</pytorch.version>
-    <!-- Newer ones (1.29.0 to 1.32.0) report to Microsoft, and 1.29.0 crashes where a command line is longer than about 2,000 bytes. -->
-    <onnxruntime.version>1.23.2</onnxruntime.version>
+    <!-- The newest one that Maven Central has for CPU and CUDA, and that runs on all Blackwell GPUs: 1.28.0 has no code for the B200.
+         From 1.29.0 on, it reports to Microsoft. -->
+    <onnxruntime.version>1.26.0</onnxruntime.version>
     <!-- onnxruntime_gpu with -Pcuda; PyTorch's CUDA libraries come from the image (docs/models.md). -->
     <onnxruntime.artifact>onnxruntime</onnxruntime.artifact>
     <commons.codec.version>1.23.0</commons.codec.version>
@@ -704,6 +705,8 @@
       <properties>
         <native.platform>macosx-x86_64</native.platform>
         <pytorch.platform>osx-x86_64</pytorch.platform>
+        <!-- The last one with a build for it. -->
+        <onnxruntime.version>1.23.2</onnxruntime.version>
       </properties>
     </profile>
     <!-- All checks of Error Prone, for .ci/run and .ci/lint. -->

@@ -47,7 +47,7 @@ class DoctorCommandTest extends CommandTest {
         assertThat(run("doctor", "--json", "--set", "models.device=cpu")).isZero();
         assertThat(out.toString())
                 .containsPattern("ok +Java +" + Runtime.version().feature())
-                .containsPattern("ok +OnnxRuntime +1.23.2, runs on cpu")
+                .containsPattern("ok +OnnxRuntime +1.26.0, runs on cpu")
                 .containsPattern("ok +PyTorch +2.7.1, runs on cpu")
                 .containsPattern("ok +Temporal +not configured");
         JsonNode result = Json.COMPACT.readTree(

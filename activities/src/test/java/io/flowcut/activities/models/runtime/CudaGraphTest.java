@@ -60,7 +60,6 @@ class CudaGraphTest {
     void theTableFindsTheNodesOfTheStoredBackboneThatHaveNoKernel() throws IOException {
         assertThat(CudaKernels.missing(ModelProto.parseFrom(ShippedModel.OBJECTNESS.read())))
                 .containsOnly(
-                        entry("ConstantOfShape (opset 20, int64)", 1),
                         entry("DynamicQuantizeLinear (opset 20, float)", 28),
                         entry("Equal (opset 20, int64)", 1),
                         entry("MatMulInteger (opset 20, uint8)", 28),
@@ -103,7 +102,9 @@ class CudaGraphTest {
                 .apply("Gelu", Map.of("approximate", "none"))
                 .apply("GridSample", Map.of("mode", "linear"), x)
                 .apply("AveragePool", Map.of("kernel_shape", new long[] {2, 2}, "dilations", ones))
-                .apply("Cast", Map.of("to", TensorProto.DataType.FLOAT_VALUE, "saturate", 1));
+                .apply("Cast", Map.of("to", TensorProto.DataType.FLOAT_VALUE, "saturate", 1))
+                // The provider lacks this one from opset 20 on.
+                .apply("ReduceMax", Map.of("noop_with_empty_axes", 1));
         graph.output("y", y, 1, 2, 1, 3);
         ModelProto.Builder model = graph.model().toBuilder().setProducerName("pytorch");
         model.getOpsetImportBuilder(0).setVersion(opset);
@@ -114,14 +115,18 @@ class CudaGraphTest {
     @Test
     void aGraphThatNeedsItsOpsetStaysAndItsNodesAreNamed() {
         Value x = graph.floatInput("x", 4);
-        graph.output("y", x.apply("Pad", Map.of("mode", "wrap"), graph.integers(1, 1)), 6);
+        graph.output(
+                "y",
+                x.apply("Pad", Map.of("mode", "wrap"), graph.integers(1, 1)).apply("ReduceMax"),
+                1);
         graph.write(folder.resolve("wrap.onnx"));
         OnnxGraph other = new OnnxGraph("any");
         Value any = other.floatInput("x", 4).apply("Greater", other.constant(0)).apply("ReduceMax");
         other.output("y", any.toFloat(), 1);
         other.write(folder.resolve("any.onnx"));
 
-        assertThat(CudaKernels.leftOnCpu(folder.resolve("wrap.onnx"))).containsOnly(entry("Pad (opset 20, float)", 1));
+        assertThat(CudaKernels.leftOnCpu(folder.resolve("wrap.onnx")))
+                .containsOnly(entry("ReduceMax (opset 20, float)", 1));
         assertThat(CudaKernels.leftOnCpu(folder.resolve("any.onnx")))
                 .containsOnly(entry("ReduceMax (opset 20, bool)", 1));
     }

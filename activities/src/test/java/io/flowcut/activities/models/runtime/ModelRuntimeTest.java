@@ -83,7 +83,7 @@ class ModelRuntimeTest {
         try (ModelRuntime runtime = new ModelRuntime(cache, "cpu", 1)) {
             assertThat(runtime.describe(cache.find("vit-onnx")))
                     .startsWith("features: vit-onnx (tiny-vit, random weights, ")
-                    .endsWith(") on cpu, OnnxRuntime 1.23.2, fp32, 1 threads");
+                    .endsWith(") on cpu, OnnxRuntime 1.26.0, fp32, 1 threads");
         }
     }
 
