@@ -27,6 +27,14 @@ public final class RigidScene {
 
     private static final int SAMPLE_SIZE = 8;
 
+    /** A point agrees with a fit up to so many median distances, which are 2.5 standard deviations (Rousseeuw and Leroy, 1987). */
+    private static final double INLIER = 3.7;
+
+    private static final int REFITS = 5;
+
+    /** Still points that the matrix was not fitted to err by this factor more than those that it was. */
+    private static final double OUTSIDE_THE_FIT = 1.4;
+
     /** The flow errs by this share of a point's parallax, since it is smoothed across the edges of near things. */
     private static final double ERROR_OF_PARALLAX = 0.06;
 
@@ -90,7 +98,24 @@ public final class RigidScene {
                 }
             }
         }
-        return best;
+        return best.length == 0 ? best : refined(best, background);
+    }
+
+    /**
+     * Fits the matrix to all points that agree with it. The best sample alone is noisy: with one point more in the background, other samples
+     * are drawn, and the departure of a near object can double.
+     */
+    private static double[] refined(double[] sampled, List<Match> background) {
+        double[] fitted = sampled;
+        for (int i = 0; i < REFITS; i++) {
+            double[] last = fitted;
+            double limit = INLIER * quantile(background, point -> distanceFromLine(last, point), 0.5);
+            double[] next = eightPoint(background.stream()
+                    .filter(point -> distanceFromLine(last, point) <= limit)
+                    .toList());
+            fitted = next.length == 0 ? last : next;
+        }
+        return fitted;
     }
 
     private static double[] eightPoint(List<Match> sample) {
@@ -139,7 +164,7 @@ public final class RigidScene {
     }
 
     private double expectedError(Match point) {
-        return noise + ERROR_OF_PARALLAX * Math.min(parallax(point), mostParallax);
+        return OUTSIDE_THE_FIT * (noise + ERROR_OF_PARALLAX * Math.min(parallax(point), mostParallax));
     }
 
     /** The distance from where the point would be if it lay in the plane of the homography. */

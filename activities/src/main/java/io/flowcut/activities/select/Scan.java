@@ -124,7 +124,7 @@ public record Scan(List<Shot> shots) {
         return between(Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY);
     }
 
-    /** The binary form, which belongs to {@link VideoScanner#VERSION}. That of version 3 is the same, with at most one object in a sample. */
+    /** The binary form, which belongs to {@link VideoScanner#VERSION}. Those of versions 3 and 4 are the same, the former with at most one object in a sample. */
     public byte[] encode() {
         return Deflated.encode(Deflated.FAST, out -> {
             out.writeInt(shots.size());

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 /** Scans parts of videos, each by a {@link ScanPass}. Thread-safe. */
 public final class VideoScanner {
     /** Raise this when a scan or its binary form changes. */
-    public static final int VERSION = 4;
+    public static final int VERSION = 5;
 
     /** The earliest version whose scans can be decoded, and whose signatures can be compared with today's. */
     private static final int COMPARABLE = 3;

@@ -3,9 +3,11 @@ package io.flowcut.activities.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.flow.RigidScene.Match;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Random;
 import java.util.function.DoubleSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +68,20 @@ class RigidSceneTest {
             Match step = new Match(20, 20, (float) (20 + Math.cos(angle)), (float) (20 + Math.sin(angle)));
             assertThat(scene.departure(List.of(step))).isGreaterThan(4);
         }
+    }
+
+    @Test
+    void onePointLessInTheBackgroundHardlyChangesADeparture() {
+        List<Match> background = seen(600, () -> 30 + 15 * random.nextDouble(), 0, 0);
+        List<Match> post = seen(50, () -> 20, 0.2, 0);
+
+        DoubleSummaryStatistics departures = IntStream.range(0, 10)
+                .mapToObj(skipped ->
+                        RigidScene.of(background.subList(skipped, 600)).orElseThrow())
+                .mapToDouble(scene -> scene.departure(post))
+                .summaryStatistics();
+
+        assertThat(departures.getMax()).isLessThan(1.1 * departures.getMin());
     }
 
     @Test

@@ -9,7 +9,7 @@ public final class PlanVersion {
     /**
      * To be raised with the version of any step of a video, which {@code ArchitectureTest} checks, and whenever the same settings lead to another plan.
      */
-    public static final int CURRENT = 264;
+    public static final int CURRENT = 265;
 
     /** The type of the failure by which a workflow learns that its video has to begin again with this version. */
     public static final String OUTDATED = "Outdated";

@@ -35,7 +35,7 @@ public record MotionProposer(PipelineConfig config, FusionNetwork fusion, Segmen
             TrackingRules.EVERY_FRAME.joiningParts().withScorePower(2);
 
     private static final int VERSION = 32;
-    private static final int STILL_TRACKS_VERSION = 6;
+    private static final int STILL_TRACKS_VERSION = 7;
 
     @Override
     public Factory traits() {
