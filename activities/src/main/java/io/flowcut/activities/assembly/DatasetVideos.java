@@ -9,6 +9,7 @@ import io.flowcut.activities.objects.FrameRanges;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.Placement;
 import io.flowcut.activities.output.Split;
+import io.flowcut.activities.video.input.ClipIds;
 import io.flowcut.workflows.upgrade.Added;
 import io.flowcut.workflows.video.FrameRange;
 import io.flowcut.workflows.video.Membership;
@@ -80,7 +81,7 @@ final class DatasetVideos {
             return labelledBy.has(Provenance.Source.ANNOTATED_DATASET);
         }
 
-        /** The same for videos whose segments may be duplicates. Other regions of one file show other objects. */
+        /** Equal for videos whose segments may be duplicates. Other regions of one file show other objects. */
         private String identity() {
             return ignored == null
                     ? digest
@@ -91,7 +92,7 @@ final class DatasetVideos {
     /**
      * A video of the dataset.
      *
-     * @param name unique in the dataset: the video's id, with the beginning of its digest where two share one
+     * @param name unique in the dataset: the id of the video or the name of its recording, with the beginning of its digest where two share one
      * @param folder that of its frames' files; it differs from the name in the validation part of a divided video
      * @param sources where its segments stand; one whose video has not expired comes first
      * @param range the frames that the dataset may have of it
@@ -159,7 +160,7 @@ final class DatasetVideos {
         Multiset<String> ids = HashMultiset.create();
         for (List<Source> sources : byDigest.values()) {
             sources.sort(order);
-            ids.add(sources.get(0).video().videoId());
+            ids.add(nameOf(sources));
         }
         List<Source> flat = new ArrayList<>();
         selections.forEach((segments, indexed) -> indexed.forEach(video -> flat.add(new Source(segments, video))));
@@ -173,8 +174,8 @@ final class DatasetVideos {
         List<DatasetVideo> all = new ArrayList<>();
         byDigest.forEach((digest, sources) -> {
             IndexedVideo video = sources.get(0).video();
-            String suffix = ids.count(video.videoId()) > 1 ? "-" + digest.substring(0, DIGEST_DIGITS) : "";
-            String id = video.videoId() + suffix;
+            String suffix = ids.count(nameOf(sources)) > 1 ? "-" + digest.substring(0, DIGEST_DIGITS) : "";
+            String id = nameOf(sources) + suffix;
             String name = id;
             for (String side : List.of(Split.TRAIN, Split.VAL)) {
                 Function<Source, Optional<FrameRange>> ranges =
@@ -203,6 +204,14 @@ final class DatasetVideos {
         });
         all.sort(Comparator.comparing(DatasetVideo::name));
         return all;
+    }
+
+    /** The id of the first source. Several clips of one recording are named after that, since the id of a clip names its own range. */
+    private static String nameOf(List<Source> sources) {
+        String first = sources.getFirst().video().videoId();
+        boolean alone =
+                sources.stream().allMatch(source -> source.video().videoId().equals(first));
+        return alone ? first : ClipIds.withoutRange(first);
     }
 
     private static Split.Video forSplit(IndexedVideo video, Predicate<IndexedVideo> expired, Split.Reader reader) {

@@ -355,7 +355,9 @@ final class ExportCommand extends BaseCommand {
                     .write(replace.wanted, expired);
         }
         int videos = export.dataset().videos().size();
-        printf("%d %s, %d objects -> %s%n", videos, videos == 1 ? "video" : "videos", objects, export.target());
+        // An assembled dataset has segments instead of tracks, so one object may be several of its chains.
+        String counted = export.dataset().isAssembled() ? "" : ", " + objects + " objects";
+        printf("%d %s%s -> %s%n", videos, videos == 1 ? "video" : "videos", counted, export.target());
         PolygonLoss loss = export.loss();
         if (loss.polygons() > 0) {
             printf("%d polygons; mean IoU with the masks %.3f%n", loss.polygons(), loss.meanIou());

@@ -131,7 +131,9 @@ class ClipListTest extends CommandTest {
         succeed("dataset", "assemble", path("out"), "--out", path("dataset"));
         assertThat(Files.readAllLines(folder.resolve("dataset/videos.jsonl")))
                 .hasSize(2)
-                .allMatch(line -> line.contains("\"clips\":true"));
+                .allMatch(line -> line.contains("\"clips\":true"))
+                .as("named after their recordings, and not after one clip")
+                .noneMatch(line -> line.matches(".*\"video_id\":\"[^\"]*_[\\d.f]+-.*"));
         succeed("export", path("dataset"), "--format=coco", "--out", path("coco"));
         Set<String> training = recordings("dataset/train.json");
         assertThat(training).hasSize(1);

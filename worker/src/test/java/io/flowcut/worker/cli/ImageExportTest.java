@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.formats.export.ExportFormat;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Polygons;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.FileTree;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.S3Server;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.decode.Codecs;
 import io.flowcut.activities.video.decode.DecodedFrame;
 import io.flowcut.activities.video.decode.FrameConverter;
@@ -53,7 +54,7 @@ class ImageExportTest extends CommandTest {
                 pixels[i + 1] = 100;
                 pixels[i + 2] = 30;
             }
-            Pictures.write(new RgbImage(WIDTH, HEIGHT, pixels), folder.resolve("set/JPEGImages/" + names.get(frame)));
+            TestImages.write(new RgbImage(WIDTH, HEIGHT, pixels), folder.resolve("set/JPEGImages/" + names.get(frame)));
         }
         Map<String, Object> labels = Map.of(
                 "videos",
@@ -82,7 +83,7 @@ class ImageExportTest extends CommandTest {
     private List<Integer> shown(String below) throws IOException {
         try (var files = Files.walk(folder.resolve(below))) {
             return files.filter(file -> file.toString().matches(".*\\.(jpg|png)"))
-                    .map(file -> frameOf(Pictures.read(file)))
+                    .map(file -> frameOf(TestImages.read(file)))
                     .sorted()
                     .toList();
         }
@@ -126,6 +127,23 @@ class ImageExportTest extends CommandTest {
         assertThat(folder.resolve("yolo/data.yaml")).content().doesNotContain("gap");
     }
 
+    private List<String> inCoco(String split, String key) throws IOException {
+        return json("coco/annotations/instances_" + split + ".json").findValuesAsText(key);
+    }
+
+    @Test
+    void cocoIsSplitLikeYoloAndNamesEachImageAfterItsVideo() throws IOException {
+        export("coco");
+
+        assertThat(shown("coco/images/train")).isEqualTo(range(0, 21));
+        assertThat(shown("coco/images/gap")).isEqualTo(range(21, 24));
+        assertThat(shown("coco/images/val")).isEqualTo(range(24, FRAMES));
+        assertThat(inCoco("val", "file_name"))
+                .startsWith("v_00024.png")
+                .containsExactlyInAnyOrder(
+                        folder.resolve("coco/images/val").toFile().list());
+    }
+
     @Test
     void yoloAndCocoKeepOverlappingMasksWhole() throws IOException {
         export("yolo");
@@ -141,7 +159,7 @@ class ImageExportTest extends CommandTest {
         }
         assertThat(polygons.get(0).iou(PERSON)).isGreaterThan(0.95);
         assertThat(polygons.get(1).iou(HELMET)).isGreaterThan(0.9);
-        assertThat(json("coco/annotations/instances_train.json").findValuesAsText("counts"))
+        assertThat(Iterables.concat(inCoco("train", "counts"), inCoco("gap", "counts"), inCoco("val", "counts")))
                 .hasSize(2 * FRAMES)
                 .containsOnly(PERSON.compressed(), HELMET.compressed());
     }
@@ -160,10 +178,14 @@ class ImageExportTest extends CommandTest {
         assertThat(json("labelstudio/images.json")).hasSize(5);
         assertThat(json("labelstudio/video.json").findValue("sequence").findValuesAsText("frame"))
                 .containsExactly("1", "2", "3", "4", "5");
-        JsonNode coco = json("coco/annotations/instances_train.json");
-        assertThat(coco.findValuesAsText("image_id"))
-                .hasSize(10)
-                .hasSameElementsAs(coco.get("images").findValuesAsText("id"));
+        List<String> annotated = new ArrayList<>();
+        for (Path file : FileTree.files(folder.resolve("coco/annotations"))) {
+            JsonNode coco = json(folder.relativize(file).toString());
+            assertThat(coco.findValuesAsText("image_id"))
+                    .hasSameElementsAs(coco.get("images").findValuesAsText("id"));
+            annotated.addAll(coco.findValuesAsText("image_id"));
+        }
+        assertThat(annotated).hasSize(10);
         assertThat(folder.resolve("davis/v").toFile().list()).hasSize(5);
         assertThat(Files.readAllLines(folder.resolve("mot/v.txt"))).hasSize(10);
     }

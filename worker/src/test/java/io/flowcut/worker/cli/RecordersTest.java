@@ -8,8 +8,9 @@ import com.google.common.collect.Iterables;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.TestData;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.workflows.video.Box;
 import java.io.ByteArrayOutputStream;
@@ -74,10 +75,10 @@ class RecordersTest extends CommandTest {
 
     private void writeEvent() throws IOException {
         for (int frame = 0; frame < 10; frame++) {
-            Pictures.write(circling(frame), file("in/event/frames/%02d-capture.png".formatted(frame)));
+            TestImages.write(circling(frame), file("in/event/frames/%02d-capture.png".formatted(frame)));
         }
-        Pictures.write(circling(4), file("in/event/frames/04-analyse.png"));
-        Pictures.write(circling(5), file("in/event/frames/snapshot.png"));
+        TestImages.write(circling(4), file("in/event/frames/04-analyse.png"));
+        TestImages.write(circling(5), file("in/event/frames/snapshot.png"));
     }
 
     @Test
@@ -111,7 +112,13 @@ class RecordersTest extends CommandTest {
         export("mot-gt", "mot");
         assertThat(folder.resolve("mot/event/seqinfo.ini")).content().contains("imExt=.png");
         export("coco", "images");
-        assertThat(folder.resolve("images/images/train/event").toFile().list()).hasSize(10);
+        assertThat(imagesOfTheEvent()).hasSize(10);
+    }
+
+    private List<Path> imagesOfTheEvent() throws IOException {
+        return FileTree.files(folder.resolve("images/images")).stream()
+                .filter(file -> file.getFileName().toString().startsWith("event_"))
+                .toList();
     }
 
     @Test
@@ -128,7 +135,7 @@ class RecordersTest extends CommandTest {
         assertThat(video.get("digest").asText()).isEqualTo(digest);
         assertThat(video.get("warnings").toString()).contains("another series: 04-analyse.png, snapshot.png");
         export("coco", "images");
-        assertThat(folder.resolve("images/images/train/event").toFile().list()).hasSize(12);
+        assertThat(imagesOfTheEvent()).hasSize(12);
     }
 
     @Test

@@ -55,8 +55,13 @@ class TrainingDataTest extends CommandTest {
 
     /** The frames of the recording that the images in a folder show. */
     private List<Integer> images(String below) throws IOException {
+        return images(below, "");
+    }
+
+    private List<Integer> images(String below, String prefix) throws IOException {
         try (Stream<Path> files = Files.walk(folder.resolve(below))) {
-            return files.map(file -> folder.relativize(file).toString())
+            return files.filter(file -> file.getFileName().toString().startsWith(prefix))
+                    .map(file -> folder.relativize(file).toString())
                     .filter(name -> name.endsWith(".jpg"))
                     .map(TrainingDataTest::frame)
                     .distinct()
@@ -154,9 +159,9 @@ class TrainingDataTest extends CommandTest {
         markAsComplete(1, 4, 8);
         succeed("dataset", "assemble", path("out"), "--out", path("set"), "--set=assembly.valShare=0");
         export("set", "coco", "coco");
-        assertThat(images("coco/images/train/empty"))
+        assertThat(images("coco/images/train", "empty_"))
                 .isEqualTo(IntStream.range(0, 16).mapToObj(i -> 2 * i + 1).toList());
-        assertThat(images("coco/images/train/whole")).isEqualTo(range(4, 18));
+        assertThat(images("coco/images/train", "whole_")).isEqualTo(range(4, 18));
         assertThat(json("set/statistics.json").at("/train/background").asInt()).isOne();
         succeed("train", "--data", path("set"), "--out", path("model"), "--preset=scene", "--set=training.steps=2");
     }

@@ -14,6 +14,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
 import io.flowcut.activities.output.Outcomes;
+import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.track.VideoTracks;
 import io.flowcut.worker.config.ConfigLoader;
 import io.flowcut.worker.config.FlowCutConfig;
@@ -447,7 +448,7 @@ class CombinedFeaturesTest {
                         : "train/";
                 Path lines = to.resolve("yolo/labels/" + side + name.replace('/', '_') + ".txt");
                 Path yolo = to.resolve("yolo/images/" + side + name.replace('/', '_') + ".jpg");
-                Path coco = to.resolve("coco/images/train/" + name + ".jpg");
+                Path coco = to.resolve("coco/images/" + side + name.replace('/', '_') + ".jpg");
                 Path davis = to.resolve("davis/" + name + ".png");
                 Path png = path("out/masks/" + name + ".png");
                 int at = frame;
@@ -475,7 +476,11 @@ class CombinedFeaturesTest {
                 }
             }
         }
-        assertThat(coco(to.resolve("coco/annotations/instances_train.json")))
+        List<List<Object>> inCoco = new ArrayList<>();
+        for (Path file : FileTree.files(to.resolve("coco/annotations"))) {
+            inCoco.addAll(coco(file));
+        }
+        assertThat(inCoco)
                 .containsExactlyInAnyOrderElementsOf(
                         labelled.stream().map(Mask::content).toList());
     }
@@ -519,7 +524,7 @@ class CombinedFeaturesTest {
         for (JsonNode mask : file.get("annotations")) {
             JsonNode image = images.get(mask.get("image_id").asInt());
             masks.add(List.of(
-                    image.get("file_name").asText().split("/")[0],
+                    image.get("file_name").asText().replaceFirst("_\\d+\\.jpg$", ""),
                     image.get("frame_id").asInt(),
                     Labels.names(file).get(mask.get("category_id").asInt()),
                     Labels.rle(mask.get("segmentation"))));

@@ -69,7 +69,7 @@ for video in videos:
 read = datumaro.Dataset.import_from(f"{exports}/coco", "coco")
 assert len(read) == len(truth)
 for item in read:
-    video, frame = item.id.split("/")
+    video, frame = item.id.rsplit("_", 1)
     masks = truth[video, int(frame)]
     found = [shape for shape in item.annotations if shape.type == datumaro.AnnotationType.mask]
     assert sorted(mask.attributes["track_id"] for mask in found) == sorted(masks)
@@ -77,10 +77,16 @@ for item in read:
         assert (mask.image == masks[mask.attributes["track_id"]]).all()
         assert mask.get_area() == masks[mask.attributes["track_id"]].sum()
     assert item.media.data.shape[:2] == next(iter(masks.values())).shape
-read = supervision.DetectionDataset.from_coco(
-    f"{exports}/coco/images/train", f"{exports}/coco/annotations/instances_train.json", force_masks=True)
-assert read.classes == ["object"] and len(read) == len(truth)
+splits = [
+    supervision.DetectionDataset.from_coco(
+        f"{exports}/coco/images/{side}", f"{exports}/coco/annotations/instances_{side}.json", force_masks=True)
+    for side in ("train", "val")
+]
+read = supervision.DetectionDataset.merge(splits)
+assert read.classes == ["object"] and len(read) == len(truth) and all(len(split) > 0 for split in splits)
 assert sum(len(detections) for _, _, detections in read) == objects
+with tempfile.TemporaryDirectory() as folder:
+    read.as_coco(f"{folder}/images", f"{folder}/annotations.json")
 
 # YOLO, by supervision: masks, and no video on two sides.
 sides, seen = {}, 0

@@ -79,8 +79,8 @@ record Calibrator(DatasetImages images, Optional<Double> frameRate, Optional<Sca
             return stated;
         }
         try {
-            Stated anew = stated(images.labelled(source));
-            return new Stated(anew.clock().sharing(stated.clock()), anew.pixelSize());
+            Stated again = stated(images.labelled(source));
+            return new Stated(again.clock().sharing(stated.clock()), again.pixelSize());
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.BAD_INPUT);
             if (index instanceof VideoIndex.File file) {

@@ -11,13 +11,16 @@ import io.flowcut.activities.formats.export.YouTubeVisWriter.RunLengths;
 import io.flowcut.activities.image.ImageNames;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.output.OutputFolder;
 import io.flowcut.activities.output.Split;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.commons.lang3.StringUtils;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * COCO with an image for each frame: images have {@code video_id} and {@code frame_id} (from 0), annotations {@code
  * instance_id}, the same for one object through its video and no other one's, and its number in the video. A folder gets the frames too,
- * and the split of an assembled dataset.
+ * as {@code images/SPLIT/VIDEO_FRAME.jpg}, and a file of annotations for each split.
  */
 final class CocoExport {
     private record Video(
@@ -62,23 +65,40 @@ final class CocoExport {
                     .with(images ->
                             export.toJson((dataset, json) -> write(dataset, sourceFiles(dataset, images), json)));
         }
-        return export.toImageFolder((images, pipeline, folder) -> {
-            LabelledDataset all = export.dataset();
-            Function<LabelledVideo, String> sideOf = video -> all.validates(video) ? Split.VAL : Split.TRAIN;
-            images.write(pipeline, folder, (video, frame) -> Optional.of("images/" + sideOf.apply(video) + "/"));
-            export.noteDoubtfulMasks();
-            ExportSplit.noteUntrainedClasses(export);
-            long objects = 0;
-            for (String side : all.videos().stream().map(sideOf).distinct().toList()) {
-                LabelledDataset part =
-                        DatasetPart.of(all, video -> sideOf.apply(video).equals(side));
-                objects += export.toJson(
-                        folder,
-                        "annotations/instances_" + side + ".json",
-                        (whole, json) -> write(part, part::frameNames, json));
+        return export.toImageFolder((images, pipeline, folder) -> writeFolder(export, images, pipeline, folder));
+    }
+
+    private static long writeFolder(Export export, DatasetImages images, FramePipeline pipeline, OutputFolder folder) {
+        LabelledDataset all = export.dataset();
+        ExportSplit split = all.isAssembled()
+                ? ExportSplit.given(export)
+                : ExportSplit.chosen(export, images, all::framesWithObjects);
+        BiFunction<LabelledVideo, Integer, String> splitOf =
+                (video, frame) -> split.of(video, frame).orElse(ExportSplit.GAP);
+        FlatNames names = new FlatNames();
+        long objects = images.write(
+                pipeline,
+                folder,
+                (video, frame, file) -> Optional.of(
+                        "images/" + splitOf.apply(video, frame) + "/" + names.claim(video, file) + ending(file)));
+        export.noteDoubtfulMasks();
+        for (String name : List.of(Split.TRAIN, Split.VAL, ExportSplit.GAP)) {
+            LabelledDataset part = DatasetPart.ofFrames(all, splitOf.andThen(name::equals)::apply);
+            if (part.videos().isEmpty()) {
+                continue;
             }
-            return objects;
-        });
+            Function<LabelledVideo, List<String>> files =
+                    video -> ComputedList.of(part.frameNames(video), file -> FlatNames.of(video, file) + ending(file));
+            export.toJson(folder, "annotations/instances_" + name + ".json", (_, json) -> write(part, files, json));
+            if (name.equals(ExportSplit.GAP)) {
+                export.note("images/gap and instances_gap.json have the frames that are in neither split");
+            }
+        }
+        return objects;
+    }
+
+    private static String ending(String file) {
+        return file.toLowerCase(Locale.ROOT).endsWith(".png") ? ".png" : ".jpg";
     }
 
     /**

@@ -25,7 +25,7 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * The tracks of a video as "CVAT for video 1.1": a zip with annotations.xml, which CVAT takes for a task of the same video. CVAT counts
- * tracks anew, but keeps their group: it carries the number of the track, by which {@code flowcut import} knows it again.
+ * tracks again, but keeps their group: it carries the number of the track, by which {@code flowcut import} knows it again.
  *
  * @param every frames from one keyframe of a track to the next; CVAT fills in those between
  */

@@ -53,7 +53,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -377,23 +376,30 @@ public final class DatasetImages {
         return labelled.count() == source.frames() ? settings : settings.between(labelled.first(), labelled.end());
     }
 
-    /** Writes each labelled frame under its name, as JPEG or PNG, into the folder that is given for it. Frames without a folder are left out. Returns the number of objects. */
-    long write(
-            FramePipeline pipeline, OutputFolder output, BiFunction<LabelledVideo, Integer, Optional<String>> folders) {
+    /** Says where the image of a frame goes. */
+    interface Places {
+        /**
+         * @param name the one that the dataset gives the frame
+         * @return its path in the export; empty to leave it out
+         */
+        Optional<String> of(LabelledVideo video, int frame, String name);
+    }
+
+    /** Writes each labelled frame to its place, as JPEG or PNG. Returns the number of objects. */
+    long write(FramePipeline pipeline, OutputFolder output, Places places) {
         long objects = 0;
         for (LabelledVideo video : dataset.videos()) {
             List<String> names = dataset.frameNames(video);
             SeenObjects seen = new SeenObjects(dataset, video);
             try (Frames frames = open(video)) {
                 for (int frame : dataset.labelledFrames(video)) {
-                    Optional<String> folder = folders.apply(video, frame);
-                    if (folder.isEmpty()) {
+                    Optional<String> file = places.of(video, frame, names.get(frame));
+                    if (file.isEmpty()) {
                         pipeline.skip();
                         continue;
                     }
-                    String file = folder.get() + names.get(frame);
                     Supplier<RgbImage> image = frames.read(frame);
-                    pipeline.add(video, () -> write(output, file, seen.painted(image.get(), frame)));
+                    pipeline.add(video, () -> write(output, file.get(), seen.painted(image.get(), frame)));
                 }
             }
             objects += seen.count();

@@ -83,7 +83,7 @@ public record Export(
         return new Export(dataset, files, target, every, table, images, shown, loss, notes, output);
     }
 
-    /** The same export, whose files go to a draft of their folder. */
+    /** A copy of this export whose files go to a draft of their folder. */
     Export into(OutputFolder draft) {
         return new Export(dataset, files, target, every, table, images, progress, loss, notes, folder -> draft);
     }

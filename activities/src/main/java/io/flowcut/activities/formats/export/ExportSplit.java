@@ -30,6 +30,9 @@ import java.util.stream.IntStream;
 
 /** Which frames of an export are in which split. */
 final class ExportSplit {
+    /** The folder of the frames that are in neither split. */
+    static final String GAP = "gap";
+
     private static final double VAL_SHARE = 0.2;
 
     /** By the index of a video. */
@@ -62,7 +65,7 @@ final class ExportSplit {
     }
 
     /** Names the classes that the given split has only in validation. */
-    static void noteUntrainedClasses(Export export) {
+    private static void noteUntrainedClasses(Export export) {
         LabelledDataset dataset = export.dataset();
         // An export of the validation split alone is not meant for training.
         if (!isGiven(export) || dataset.videos().stream().allMatch(dataset::validates)) {

@@ -17,7 +17,7 @@ final class MotClassNames {
     /** Not a .txt file, which tools would take for a sequence. */
     static final String FILE = "classes.names";
 
-    /** The same list in the folder of each sequence of ground truth. */
+    /** The list of class names in the folder of each sequence of ground truth. */
     static final String OF_A_SEQUENCE = "gt/labels.txt";
 
     // The numbers that MOTS has fixed.

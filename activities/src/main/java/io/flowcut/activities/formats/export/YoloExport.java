@@ -2,7 +2,6 @@ package io.flowcut.activities.formats.export;
 
 import static io.flowcut.workflows.error.FlowCutException.badInput;
 
-import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.formats.benchmark.LabelledDataset;
 import io.flowcut.activities.formats.benchmark.LabelledDataset.LabelledVideo;
 import io.flowcut.activities.formats.export.SeenObjects.SeenObject;
@@ -10,7 +9,6 @@ import io.flowcut.activities.formats.vis.VisFile;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.OutputFolder;
-import io.flowcut.activities.output.SafeNames;
 import io.flowcut.activities.output.Split;
 import io.flowcut.workflows.Markdown;
 import java.math.BigDecimal;
@@ -28,9 +26,6 @@ import java.util.stream.IntStream;
  * ignored regions, so frames with a crowd are left out.
  */
 final class YoloExport {
-    /** The folder of the frames that are in neither split. data.yaml does not list it. */
-    private static final String GAP = "gap";
-
     private static final int DECIMALS = 6;
 
     private final LabelledDataset dataset;
@@ -42,7 +37,7 @@ final class YoloExport {
     /** The sides that have got a frame. */
     private final Set<String> sides = new HashSet<>();
 
-    private final Set<String> names = new HashSet<>();
+    private final FlatNames names = new FlatNames();
     private int leftOut;
     private int inGap;
 
@@ -97,7 +92,7 @@ final class YoloExport {
             export.note("left out: " + frames);
         }
         if (inGap > 0) {
-            export.note("images/" + GAP + " has the " + Markdown.count(inGap, "frame")
+            export.note("images/" + ExportSplit.GAP + " has the " + Markdown.count(inGap, "frame")
                     + " between the splits; data.yaml does not list it");
         }
         if (sides.size() < 2) {
@@ -122,7 +117,6 @@ final class YoloExport {
 
     private long writeVideo(LabelledVideo video, List<Integer> classes, ExportSplit split) {
         SeenObjects seen = new SeenObjects(dataset, video);
-        String prefix = video.name().replace('/', '_') + "_";
         List<String> files = dataset.frameNames(video);
         Set<Long> tracks = new HashSet<>();
         try (DatasetImages.Frames frames = images.open(video)) {
@@ -134,14 +128,10 @@ final class YoloExport {
                 }
                 Optional<String> side = split.of(video, frame);
                 side.ifPresentOrElse(sides::add, () -> inGap++);
-                String name = SafeNames.require(prefix + Location.stemOfPath(files.get(frame)), video.name());
-                // Videos may take each other's names, such as "a" with its frame "b_1", and "a_b" with "1".
-                if (!names.add(name)) {
-                    throw badInput(video.name(), "another frame is called " + name + " as well");
-                }
+                String name = names.claim(video, files.get(frame));
                 List<SeenObject> objects = seen.in(frame);
                 objects.forEach(object -> tracks.add(object.track().id()));
-                String path = side.orElse(GAP) + "/" + name;
+                String path = side.orElse(ExportSplit.GAP) + "/" + name;
                 Supplier<RgbImage> image = frames.read(frame);
                 pipeline.add(video, () -> {
                     DatasetImages.write(output, "images/" + path + ".jpg", seen.painted(image.get(), frame));

@@ -34,8 +34,10 @@ final class YouTubeVisFolder {
                     (video, frame) -> split.of(video, frame).map(side -> side.equals(Split.VAL) ? "valid" : side);
             Function<String, LabelledDataset> parts = side -> DatasetPart.ofFrames(
                     all, (video, frame) -> sideOf.apply(video, frame).equals(Optional.of(side)));
-            long objects =
-                    images.write(pipeline, folder, sideOf.andThen(side -> side.map(name -> name + "/JPEGImages/")));
+            long objects = images.write(
+                    pipeline,
+                    folder,
+                    (video, frame, name) -> sideOf.apply(video, frame).map(side -> side + "/JPEGImages/" + name));
             export.noteDoubtfulMasks();
             Set<Integer> trained = trainedClasses(parts.apply(Split.TRAIN));
             List<VisFile.Category> classes = all.categories().stream()

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
 import org.apache.commons.lang3.StringUtils;
 
 /**
@@ -23,6 +24,7 @@ import org.apache.commons.lang3.StringUtils;
  */
 public final class ClipIds {
     private static final int LONGEST_NAME = 80;
+    private static final Pattern RANGE_AT_THE_END = Pattern.compile("_[0-9.]+f?-([0-9.]+f?|end)(-[0-9]+)?$");
 
     private final FootageConfig ofJob;
     private final KnownVideos known;
@@ -35,7 +37,7 @@ public final class ClipIds {
         this.known = known;
     }
 
-    /** The same videos without the rows that repeat a clip. The ids of the clips count as chosen. */
+    /** Returns the videos without the rows that repeat a clip. The ids of the clips count as chosen. */
     static List<Candidate> assign(List<Candidate> found, FootageConfig ofJob, KnownVideos known) {
         ClipIds ids = new ClipIds(new ArrayList<>(), ofJob, known);
         Set<Candidate> seen = new HashSet<>();
@@ -53,6 +55,11 @@ public final class ClipIds {
     /** Whether a video is called after its range. */
     public static boolean isNamedAfterItsRange(String id, FootageConfig settings) {
         return !(settings.start() + settings.end()).isEmpty() && id.contains("_" + range(settings));
+    }
+
+    /** The name of the file that a clip is called after. Any other id is returned as it is. */
+    public static String withoutRange(String id) {
+        return RANGE_AT_THE_END.matcher(id).replaceFirst("");
     }
 
     private boolean isClip(Candidate video) {
@@ -117,7 +124,7 @@ public final class ClipIds {
                                 .noneMatch(view -> isNamedAfterItsRange(view.getKey(), view.getValue())));
     }
 
-    /** The same text for all spellings of the same times. */
+    /** A text that is equal for all spellings of one range. */
     static String range(FootageConfig settings) {
         return time(settings.start()) + "-" + (settings.end().isEmpty() ? "end" : time(settings.end()));
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.VideoIndex;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.video.VideoInfo;
@@ -20,7 +20,7 @@ class Mp4WriterTest {
     void theCopyOfAnAnamorphicVideoKeepsTheShapeOfItsPixels(@TempDir Path folder) {
         Path file = folder.resolve("wide.mp4");
         try (Mp4Writer writer = new Mp4Writer(file, 96, 64, 25, 4 / 3.0)) {
-            writer.add(writer.planes(Pictures.moving(96, 64, 0, 3, 1)));
+            writer.add(writer.planes(TestImages.moving(96, 64, 0, 3, 1)));
         }
         MemoryStore store = new MemoryStore();
         VideoInfo info = new VideoProber(new LocalStorage(store))
