@@ -146,7 +146,7 @@ abstract class BaseCommand implements Callable<Integer> {
     }
 
     final LabelReporter reporter(OutputOptions output) {
-        return new LabelReporter(terminal(), output);
+        return new LabelReporter(terminal(), output, /* commandSeconds= */ 0);
     }
 
     /** Tells MLflow of an evaluation. What goes wrong is said, and does not fail the command. */

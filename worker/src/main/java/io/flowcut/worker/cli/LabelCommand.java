@@ -9,6 +9,7 @@ import io.flowcut.worker.jobs.client.PreviewJob;
 import io.flowcut.worker.jobs.ownership.JobOutput;
 import io.flowcut.worker.output.Output;
 import io.flowcut.worker.service.EmbeddedService;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -88,6 +89,7 @@ class LabelCommand extends BaseCommand {
 
     @Override
     public final Integer call() {
+        Instant began = Instant.now();
         String name = videos.name.orElseGet(() -> new JobOutput(Location.of(out)).name());
         List<String> assignments = videos.settings();
         assignments.addAll(settings());
@@ -104,7 +106,7 @@ class LabelCommand extends BaseCommand {
             LearningJob learning = new LearningJob(job.inputs(), job.name(), out, replace.wanted);
             LearningJob.Learned learned = run(learning, loaded, out, temporal.services(environment()), output);
 
-            return reporter(output).report(learned);
+            return reporter(output).since(began).report(learned);
         }
         if (preview) {
             // They are not refused, since a preview is the command of the whole job with one more option.
@@ -123,6 +125,6 @@ class LabelCommand extends BaseCommand {
         if (VideoOptions.suggestCompleteLabels(loaded.pipeline()) && !output.quiet) {
             note(VideoOptions.NOT_EVERY_INSTANCE);
         }
-        return reporter(output).report(labelled);
+        return reporter(output).since(began).report(labelled);
     }
 }

@@ -13,13 +13,25 @@ import io.flowcut.worker.report.OutputSummary;
 import io.flowcut.workflows.api.LabelResult.Counts;
 import io.flowcut.workflows.api.SelfTrainResult;
 import io.flowcut.workflows.dataset.ClassCounts;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Says what came out of finished labelling runs. */
-record LabelReporter(Terminal terminal, OutputOptions output) {
+/**
+ * Says what came out of finished labelling runs.
+ *
+ * @param commandSeconds how long the command has taken, which includes loading models and writing the report; 0 to show the job's time alone
+ */
+record LabelReporter(Terminal terminal, OutputOptions output, double commandSeconds) {
+    /** This reporter for a command that has run its job, and that began at this instant. */
+    LabelReporter since(Instant began) {
+        return new LabelReporter(
+                terminal, output, Duration.between(began, Instant.now()).toMillis() / 1e3);
+    }
+
     void printPage(LabelJob.Labelled labelled) {
         labelled.page()
                 .filter(page -> !output.quiet && !output.json)
@@ -124,9 +136,12 @@ record LabelReporter(Terminal terminal, OutputOptions output) {
                 count(counts.tracks(), "track"),
                 count(counts.segments(), "segment"));
         long steps = summary.computed() + summary.reused();
+        // A job on a service may have begun before the command that waits for it.
+        double seconds = Math.max(summary.seconds(), commandSeconds);
+        double speed = summary.framesPerSecond() * (seconds > 0 ? summary.seconds() / seconds : 1);
         terminal.printf(
                 "%.1f s, %.1f frames/s; labelled by: %s; reused %d of %d frame steps%n",
-                summary.seconds(), summary.framesPerSecond(), summary.labelledBy(), summary.reused(), steps);
+                seconds, speed, summary.labelledBy(), summary.reused(), steps);
         if (summary.classes() != null) {
             terminal.out().println(describe(summary.classes()));
         }

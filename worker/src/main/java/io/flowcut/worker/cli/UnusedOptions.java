@@ -18,6 +18,7 @@ final class UnusedOptions {
     private static final Map<String, List<String>> NEVER_USED = Map.ofEntries(
             Map.entry("flowcut self-train", List.of("--learn-from")),
             Map.entry("flowcut predict", List.of("--learn-from", "--detector")),
+            Map.entry("flowcut select", PRESET),
             Map.entry("flowcut gc", PRESET),
             Map.entry("flowcut import", PRESET),
             Map.entry("flowcut remove", PRESET),
