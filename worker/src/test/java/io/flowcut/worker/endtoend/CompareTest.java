@@ -117,6 +117,19 @@ class CompareTest {
     }
 
     @Test
+    void allFramesOfGeneratedClipsCountFalsePositives() throws Exception {
+        Path clips = folder.resolve("clips");
+        assertThat(Outputs.run(List.of("generate", "--clips=1", "--frames=2", "--out=" + clips))
+                        .exitCode())
+                .isZero();
+
+        JsonNode result = run("compare", clips, "--gt", clips, "--out", folder.resolve("out"))
+                .json();
+
+        assertThat(result.at("/models/0/total/precision").asDouble()).isOne();
+    }
+
+    @Test
     void aListsSplitsAndGroupsSurviveAppendsAndTheComparisonNamesALostClass() throws Exception {
         Path perfect = model("perfect", "(0, 1)");
         for (int i = 0; i < 3; i++) {

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  */
 public record GroundTruth(List<TrueVideo> videos, List<String> classes, boolean masks, List<String> notes) {
     /**
-     * An output of FlowCut's, or the validation split of an assembled dataset. Only the frames that a person has marked are complete in an output.
+     * An output of FlowCut's, or the validation split of an assembled dataset. In an output, only generated clips and the frames that a person has marked are complete.
      *
      * @param run empty for an assembled dataset
      */
@@ -47,6 +47,10 @@ public record GroundTruth(List<TrueVideo> videos, List<String> classes, boolean 
                     .map(source -> new Recording(source.uri(), source.digest(), ""))
                     .or(() -> dataset.recording(video))
                     .orElseThrow();
+            boolean exhaustive = dataset.isAssembled()
+                    || run.filter(one -> one.labelledBy().isGroundTruth()).isPresent();
+            List<FrameRange> complete =
+                    exhaustive ? List.of(new FrameRange(0, video.frames())) : dataset.complete(video);
             int[] frames = dataset.labelledFrames(video);
             if (frames.length > 0) {
                 videos.add(new TrueVideo(
@@ -56,7 +60,7 @@ public record GroundTruth(List<TrueVideo> videos, List<String> classes, boolean 
                         recording.digest(),
                         frames,
                         () -> ComputedList.of(dataset.frameNames(video), Location::stemOfPath),
-                        size -> labels(dataset, video, size)));
+                        size -> labels(dataset, video, complete, size)));
             }
         }
         List<String> classes =
@@ -64,9 +68,9 @@ public record GroundTruth(List<TrueVideo> videos, List<String> classes, boolean 
         return new GroundTruth(videos, classes, /* masks= */ true, List.of());
     }
 
-    private static IntFunction<LabelledFrame> labels(LabelledDataset dataset, LabelledVideo video, FrameSize size) {
+    private static IntFunction<LabelledFrame> labels(
+            LabelledDataset dataset, LabelledVideo video, List<FrameRange> complete, FrameSize size) {
         TracksByFrame tracks = new TracksByFrame(dataset, video, size);
-        List<FrameRange> complete = dataset.complete(video);
         Optional<Rle> unseen = Optional.ofNullable(dataset.coverage(video).ignored())
                 .map(pixels -> pixels.resized(size.width(), size.height()));
         return frame -> {
@@ -76,11 +80,7 @@ public record GroundTruth(List<TrueVideo> videos, List<String> classes, boolean 
                             tracks.crowds(frame).stream().map(crowd -> Objects.requireNonNull(crowd.mask())))
                     .reduce(Rle::or)
                     .orElse(null);
-            return new LabelledFrame(
-                    tracks.objects(frame),
-                    List.of(),
-                    ignored,
-                    dataset.isAssembled() || FrameRanges.contain(complete, frame));
+            return new LabelledFrame(tracks.objects(frame), List.of(), ignored, FrameRanges.contain(complete, frame));
         };
     }
 
