@@ -16,7 +16,6 @@ import io.flowcut.activities.output.OutputManifest;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.ClassActivities.ClusterRequest;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoResult;
@@ -34,7 +33,6 @@ import java.util.function.Function;
 import org.bytedeco.opencv.global.opencv_core;
 import org.bytedeco.opencv.opencv_core.Mat;
 import org.bytedeco.opencv.opencv_core.TermCriteria;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Groups the tracks of all videos by k-means on their embeddings, and names each after its cluster. Embeddings and centres that another network
@@ -54,7 +52,7 @@ public record TrackClusters(
     private static final int RESTARTS = 10;
     private static final int ITERATIONS = 50;
 
-    /** The same outcomes with named tracks. Videos are in memory one page at a time, and another attempt goes on with the next page. */
+    /** Returns the outcomes with named tracks. Videos are in memory one page at a time, and another attempt goes on with the next page. */
     public ArtifactRef process(ClusterRequest request, StepProgress progress) {
         PipelineConfig config = request.config();
         TrackNaming naming = new TrackNaming(store, config, progress);
@@ -75,14 +73,10 @@ public record TrackClusters(
                         progress);
     }
 
-    private Centres comparable(ArtifactRef given, @Nullable String output, StepProgress progress) {
+    private Centres comparable(ArtifactRef given, String output, StepProgress progress) {
         Centres centres = StoredJson.read(store, given, Centres.class);
         if (encoder.identity().equals(centres.encoder())) {
             return centres;
-        }
-        if (output == null) {
-            // The job then starts again, and names its output.
-            throw FlowCutException.lost(given.uri(), "these cluster centres were computed by another network", null);
         }
         String key = StepKey.of("migrated centres", 1)
                 .input(given)

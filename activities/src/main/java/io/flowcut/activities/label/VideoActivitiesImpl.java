@@ -84,10 +84,10 @@ public final class VideoActivitiesImpl implements VideoActivities {
         return VideoSteps.call(video.video(), progress -> {
             PipelineConfig config =
                     VideoWork.of(video.video().view(), video.config(), networks).suitedSettings(host, progress);
-            boolean unchecked = PythonModelCheck.of(config.detector(), networks.python())
+            boolean needsCheck = PythonModelCheck.of(config.detector(), networks.python())
                     .filter(PythonModelCheck::isNeeded)
                     .isPresent();
-            return new Planned(Planner.of(config, networks).plan(store), config, unchecked);
+            return new Planned(Planner.of(config, networks).plan(store), config, needsCheck);
         });
     }
 

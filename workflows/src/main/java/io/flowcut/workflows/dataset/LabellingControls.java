@@ -8,7 +8,6 @@ import io.temporal.workflow.QueryMethod;
 import io.temporal.workflow.SignalMethod;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** What every workflow that labels videos can be asked and told. */
 public interface LabellingControls {
@@ -44,10 +43,9 @@ public interface LabellingControls {
     /**
      * How a video ended; every video reports that, just before its workflow closes.
      *
-     * @param ofLastRelease the report of a video of 0.8.0, which passed null as the first argument
      * @hidden
      */
     @SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on methods, which Error Prone does not know
     @SignalMethod(name = VideoWorkflow.ENDED_SIGNAL)
-    void videoEnded(@Nullable VideoEnd report, @Nullable VideoEnd ofLastRelease);
+    void videoEnded(VideoEnd end);
 }

@@ -47,7 +47,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +140,7 @@ public final class LabelVideosImpl extends StagedWorkflow implements RequestWork
         TemporalFailure last = failure;
         try {
             window.ifPresent(VideoWindow::stop);
-            if (Restarts.mend(failure)) {
+            if (Restarts.canFix(failure)) {
                 awaitRunning();
                 beginAgain(failure, request, labels);
             }
@@ -378,8 +377,7 @@ public final class LabelVideosImpl extends StagedWorkflow implements RequestWork
     }
 
     @Override
-    public void videoEnded(@Nullable VideoEnd report, @Nullable VideoEnd ofLastRelease) {
-        VideoEnd end = report != null ? report : Objects.requireNonNull(ofLastRelease);
+    public void videoEnded(VideoEnd end) {
         if (!end.job().equals(ChildVideo.job())) {
             // An earlier job under this workflow id left it running.
             return;

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.temporal.activity.ActivityInterface;
-import org.jspecify.annotations.Nullable;
 
 /** The steps that give tracks their classes. */
 @ActivityInterface
@@ -16,13 +15,10 @@ public interface ClassActivities {
 
     /**
      * @param outcomes of all videos, after {@link #nameTracks}
-     * @param output the URI of the job's output; absent in a request of an earlier release
+     * @param output the URI of the job's output
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record ClusterRequest(
-            ArtifactRef outcomes,
-            PipelineConfig config,
-            @Nullable String output) {}
+    record ClusterRequest(ArtifactRef outcomes, PipelineConfig config, String output) {}
 
     /** Whether all that {@link #embedTracks} computes is stored. It runs no network. */
     boolean hasEmbeddings(NamingRequest request);

@@ -2,8 +2,10 @@ package io.flowcut.workflows.video;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.PipelineConfig;
+import io.flowcut.workflows.config.PythonModel;
 import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
 import java.util.List;
@@ -133,13 +135,25 @@ public interface VideoActivities {
 
     /**
      * @param config the settings of the video, which say so where one proposer suits all of it
-     * @param unchecked whether {@link ChunkActivities#checkModel} has to complete these settings, for another plan
+     * @param needsModelCheck whether {@link ChunkActivities#checkModel} has to complete these settings, for another plan
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Planned(
-            VideoPlan plan, PipelineConfig config, @Added boolean unchecked) {
+            VideoPlan plan,
+            PipelineConfig config,
+            @Added @JsonProperty("unchecked") boolean needsModelCheck) {
         public Planned(VideoPlan plan, PipelineConfig config) {
-            this(plan, config, /* unchecked= */ false);
+            this(plan, config, /* needsModelCheck= */ false);
+        }
+
+        /** Whether the detector is a model in Python that is known to return masks. */
+        boolean givesMasks() {
+            return config.detector().python().filter(PythonModel::masks).isPresent();
+        }
+
+        /** Whether this is a plan for boxes that the model's check has not confirmed. */
+        boolean mayYetGiveMasks() {
+            return needsModelCheck && !givesMasks();
         }
     }
 

@@ -7,7 +7,6 @@ import io.flowcut.workflows.config.ChunkConfig;
 import io.flowcut.workflows.config.DetectorConfig;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.config.PipelineConfig;
-import io.flowcut.workflows.config.PythonModel;
 import io.flowcut.workflows.config.RequestedMethod.Step;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.error.ErrorType;
@@ -95,7 +94,7 @@ final class VideoLabelling {
         PipelineConfig asked = request.ofVideo();
         workflow.awaitRunning();
         Planned planned = plan(probed.info(), asked);
-        if (planned.unchecked()) {
+        if (planned.needsModelCheck()) {
             DetectorConfig checked = HostSteps.stubs(ChunkActivities.class, TaskQueues.GPU, asked)
                     .to("Check the model")
                     .checkModel(
@@ -137,7 +136,7 @@ final class VideoLabelling {
 
     /** A model in Python that was planned for boxes, since it had found nothing yet, may have given masks by now. */
     private VideoCheckpoint inEveryFrameIfMasks(VideoCheckpoint state) {
-        if (!state.planned().orElseThrow().unchecked() || givesMasks(state)) {
+        if (!state.planned().orElseThrow().mayYetGiveMasks()) {
             return state;
         }
         VideoCheckpoint again = plan(new VideoCheckpoint(
@@ -148,11 +147,7 @@ final class VideoLabelling {
                 List.of(),
                 Optional.empty(),
                 /* inParts= */ false));
-        return givesMasks(again) ? processChunks(again) : state;
-    }
-
-    private static boolean givesMasks(VideoCheckpoint state) {
-        return state.config().detector().python().filter(PythonModel::masks).isPresent();
+        return again.planned().orElseThrow().givesMasks() ? processChunks(again) : state;
     }
 
     private VideoCheckpoint findObjects(VideoCheckpoint state) {
@@ -209,7 +204,7 @@ final class VideoLabelling {
             // These masks may need SAM, and so begin again when their host is lost.
             ChunkPass.Work bySam = (window, done) -> new HostSteps(window, workflow, done).segment(queue);
             IntFunction<ChunkConfig> windows = state.plan().stage(Step.TRACKS).isPresent()
-                    ? length -> config.outline().stretches(config.chunk(), length)
+                    ? length -> config.outline().windows(config.chunk(), length)
                     : length -> config.chunk();
             return pass(state, Scope.WINDOW, windows, bySam);
         }

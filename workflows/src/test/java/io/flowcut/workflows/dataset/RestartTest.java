@@ -117,9 +117,9 @@ class RestartTest {
         steps.videosIn("file:/tuesday/", '2').behave(call -> {
             if (call.step().equals("flow")) {
                 LabellingJob job = workers.client().newWorkflowStub(LabellingJob.class, "labels");
-                job.videoEnded(monday.of(Optional.of("an earlier job")), null);
+                job.videoEnded(monday.of(Optional.of("an earlier job")));
                 // As a video reports that no job started.
-                job.videoEnded(monday, null);
+                job.videoEnded(monday);
             }
         });
 
