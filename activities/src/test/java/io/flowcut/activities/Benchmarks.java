@@ -15,7 +15,7 @@ import io.flowcut.activities.propose.cuts.ncut.NormalizedCut;
 import io.flowcut.activities.segment.crf.DenseCrf;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.NcutCase;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.training.input.Configs;
 import io.flowcut.activities.training.session.DjlTrainingSession;
 import io.flowcut.activities.training.session.ShapeClips;
@@ -93,7 +93,7 @@ public final class Benchmarks {
     }
 
     /**
-     * The masks of a frame of 3,600 tokens from its features, and both masks of a picture of 854x480 refined. Each thread has
+     * The masks of a frame of 3,600 tokens from its features, and both masks of an image of 854x480 refined. Each thread has
      * a frame of its own, as in a run of {@code label}.
      */
     private void kernels(ExecutorService pool) throws IOException {
@@ -105,20 +105,20 @@ public final class Benchmarks {
         time("ncut", cuts, THREADS, true);
 
         Path folder = Golden.folder("crf");
-        RgbImage picture = Pictures.read(folder.resolve("judo-854x480.png"));
+        RgbImage image = TestImages.read(folder.resolve("judo-854x480.png"));
         List<BinaryMask> masks = new ArrayList<>();
         for (int m = 0; m < 2; m++) {
-            byte[] rgb = Pictures.read(folder.resolve("judo-854x480.mask" + m + ".png"))
+            byte[] rgb = TestImages.read(folder.resolve("judo-854x480.mask" + m + ".png"))
                     .pixels();
             byte[] mask = new byte[rgb.length / 3];
             for (int i = 0; i < mask.length; i++) {
                 mask[i] = (byte) (rgb[3 * i] == 0 ? 0 : 1);
             }
-            masks.add(new BinaryMask(picture.width(), picture.height(), mask));
+            masks.add(new BinaryMask(image.width(), image.height(), mask));
         }
         Runnable refinements = sideBySide(pool, () -> {
             DenseCrf crf = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY);
-            return () -> crf.process(picture, masks);
+            return () -> crf.process(image, masks);
         });
         time("crf", refinements, THREADS, true);
     }

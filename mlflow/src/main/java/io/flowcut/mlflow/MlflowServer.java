@@ -389,7 +389,7 @@ final class MlflowServer implements AutoCloseable {
         upload(run.artifacts(), file, artifactPath, alive);
     }
 
-    /** The same into any folder of artifacts, by its URI. */
+    /** Uploads a file into any folder of artifacts, which is given by its URI. */
     void upload(String folder, Path file, String artifactPath, Runnable alive) {
         if (folder.startsWith(ArtifactProxy.SCHEME)) {
             proxy.upload(folder, artifactPath, file, alive);

@@ -68,7 +68,7 @@ public final class Tracking {
         return ask(impatient().environment, server -> server.artifactTrouble(experiment()));
     }
 
-    /** The same for a caller that a job waits for. It gives the server only a few seconds. */
+    /** This tracking for a caller that a job waits for. It gives the server only a few seconds. */
     public Tracking impatient() {
         Map<String, String> variables = new HashMap<>(environment);
         variables.put(ServerConnection.TIMEOUT_VARIABLE, CHECK_SECONDS);

@@ -51,14 +51,14 @@ public sealed interface TrackingEvent {
             this(experiment, name, startMillis, params, tags, Optional.empty());
         }
 
-        /** The same with further tags, or other values for some. */
+        /** This event with further tags, or other values for some. */
         public RunStarted with(Map<String, String> changed) {
             Map<String, String> all = new HashMap<>(tags);
             all.putAll(changed);
             return new RunStarted(experiment, name, startMillis, params, all, parent);
         }
 
-        /** The same for another experiment, or from an earlier time. */
+        /** This event for another experiment, or from an earlier time. */
         public RunStarted in(String otherExperiment, long otherStart) {
             return new RunStarted(otherExperiment, name, otherStart, params, tags, parent);
         }

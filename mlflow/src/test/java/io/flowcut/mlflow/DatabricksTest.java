@@ -157,7 +157,7 @@ class DatabricksTest {
 
     @ParameterizedTest
     @CsvSource({"registered-models/alias, 500, INTERNAL_ERROR", "registered-models/create, 403, PERMISSION_DENIED"})
-    void aRefusalThatMayBeMendedKeepsTheModelInTheOutbox(String call, int status, String code) {
+    void aRefusalThatMayBeFixedKeepsTheModelInTheOutbox(String call, int status, String code) {
         refuse(call, status, code, "No");
         Outbox outbox = training();
 

@@ -75,7 +75,7 @@ public final class RealMlflow implements AutoCloseable {
     }
 
     /**
-     * The same in another way.
+     * Starts a server with further variables and options.
      *
      * @param environment variables for the server
      * @param options of {@code mlflow server}, which replace those of other servers here

@@ -16,7 +16,7 @@ public record ActivityStubs<T>(Class<T> type, ActivityOptions options) {
                 .setStartToCloseTimeout(longest)
                 .setHeartbeatTimeout(Duration.ofSeconds(heartbeatSeconds))
                 .setRetryOptions(RetryPolicy.STANDARD)
-                // A cancelled activity leaves the store tidy first, and a leg of a training keeps a checkpoint.
+                // A cancelled activity leaves the store tidy first, and an interval of a training keeps a checkpoint.
                 .setCancellationType(ActivityCancellationType.WAIT_CANCELLATION_COMPLETED);
         return new ActivityStubs<>(type, options.build());
     }

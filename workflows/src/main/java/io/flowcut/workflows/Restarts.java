@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 
 /** A job that misses a stored object, as after {@code flowcut gc}, begins again. It then finds what the store still has, and computes the rest. */
 public final class Restarts {
-    /** More losses than these mean that the store itself has to be mended. */
+    /** More losses than these mean that the store itself has to be fixed. */
     private static final int MOST = 10;
 
     private static final Logger LOG = Workflow.getLogger(Restarts.class);
@@ -18,7 +18,7 @@ public final class Restarts {
     private Restarts() {}
 
     /** Whether the job that has met this failure is to begin again. */
-    public static boolean mend(TemporalFailure failure) {
+    public static boolean canFix(TemporalFailure failure) {
         return FailureCause.of(failure).type().equals(ErrorType.LOST_ARTIFACT.typeName())
                 && !CancellationScope.current().isCancelRequested()
                 && count() < MOST;

@@ -11,7 +11,7 @@ public final class TaskQueues {
     /** Chunks of either queue that lost their hosts too often; for workers on nodes that are not preempted. */
     public static final String ON_DEMAND = "flowcut-gpu-ondemand";
 
-    /** Legs of training, and validation and prediction of its rounds. */
+    /** Intervals of training, and validation and prediction of its rounds. */
     public static final String TRAINING = "flowcut-training";
 
     private TaskQueues() {}

@@ -28,7 +28,7 @@ final class DatasetClasses {
 
     private DatasetClasses() {}
 
-    /** The same request, in which every selection lists all classes with the numbers that they get. */
+    /** A copy of the request in which every selection lists all classes with the numbers that they get. */
     static WriteRequest numbered(FileSystem files, WriteRequest request) {
         ClassChoice choice = new ClassChoice(request.config());
         List<String> classes = choice.isGiven()

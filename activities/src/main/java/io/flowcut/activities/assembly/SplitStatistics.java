@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.NON_PRIVATE)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 final class SplitStatistics {
-    /** Upper ends of the classes of an instance's share of the picture; the last is the whole picture. */
+    /** Upper ends of the classes of an instance's share of the image; the last is the whole image. */
     private static final double[] SIZES = {0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1};
     /** Upper ends of the classes of a video's length in frames; longer ones are "more". */
     private static final int[] LENGTHS = {10, 30, 100, 300, 1000, 10000};

@@ -96,7 +96,7 @@ public final class ClassFile {
         return Definition.names(unchecked(files, file));
     }
 
-    /** The same by the numbers that the file gives them, or else by their places from 0. */
+    /** The names of the classes by the numbers that the file gives them, or else by their places from 0. */
     public static SortedMap<Integer, String> byNumber(String file, byte[] content) {
         ClassFile parser = new ClassFile(file);
         try {
@@ -133,7 +133,7 @@ public final class ClassFile {
         return isFile(names) ? checked(names, unchecked(files, names)) : Definition.all(ClassNames.split(names));
     }
 
-    /** The same as the names of a network's outputs, of which several may have one name, such as "N/A" for the gaps in COCO's numbers. */
+    /** The classes as the names of a network's outputs, of which several may have one name, such as "N/A" for the gaps in COCO's numbers. */
     public static List<String> numbered(FileSystem files, String names) {
         List<String> all = isFile(names) ? names(files, names) : ClassNames.split(names);
         Set<String> distinct = new LinkedHashSet<>(all);
@@ -197,7 +197,7 @@ public final class ClassFile {
     @JsonIgnoreProperties({"images", "videos", "annotations"})
     private static final class WithoutAnnotations extends LinkedHashMap<String, Object> {}
 
-    /** The same on one line, which is YAML as well. */
+    /** The content of a JSON file without its annotations, on one line, which is YAML as well. */
     private String json(InputStream in) throws IOException {
         try (JsonParser parser = Json.COMPACT.createParser(in)) {
             Class<?> type = parser.nextToken() == JsonToken.START_OBJECT ? WithoutAnnotations.class : Object.class;

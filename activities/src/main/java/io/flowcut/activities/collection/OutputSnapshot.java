@@ -333,7 +333,7 @@ public final class OutputSnapshot {
             return labels.classes();
         } catch (FlowCutException e) {
             FileSystem.rethrowUnlessOfFile(e);
-            // Writing the labels anew is how a damaged file is repaired.
+            // Writing the labels again is how a damaged file is repaired.
             LOG.warn("{}; the classes are renumbered", e.getMessage());
             return List.of();
         }
@@ -356,7 +356,7 @@ public final class OutputSnapshot {
                 .hex();
     }
 
-    /** The same of each video that was published, with its corrections. */
+    /** What the PNGs of each published video depend on, including its corrections. */
     public Set<String> masks() {
         Set<String> masks = new HashSet<>(restoredMasks);
         run.filter(one -> one.digest().equals(digest()))
@@ -364,7 +364,7 @@ public final class OutputSnapshot {
         return masks;
     }
 
-    /** The same of the videos of any outcomes. */
+    /** What the PNGs of each video in these outcomes depend on. */
     public static Set<String> masksIn(ArtifactStore store, ArtifactRef outcomes) {
         Set<String> masks = new HashSet<>();
         forEachIn(store, outcomes, video -> masks.add(masksOf(video)));

@@ -54,7 +54,7 @@ public final class VideoOrigins {
         ofNoDavis = Json.text(asked);
     }
 
-    /** The same video with its origin. */
+    /** A copy of the video's result with its origin. */
     VideoResult recorded(VideoResult video, ArtifactStore store) {
         VideoSource source = video.info().source();
         Provenance method = Provenance.of(config);

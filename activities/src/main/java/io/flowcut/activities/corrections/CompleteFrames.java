@@ -64,7 +64,7 @@ public final class CompleteFrames {
         return byFile.isEmpty() ? List.of() : of(video, Coverage.of(video, store));
     }
 
-    /** The same for a caller that knows what was seen of the video. */
+    /** The complete frames, for a caller that knows what was seen of the video. */
     public List<FrameRange> of(VideoInfo video, Coverage seen) {
         LabelledFrames labelled = video.labelled();
         List<FrameRange> all =

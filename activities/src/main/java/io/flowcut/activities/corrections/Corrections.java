@@ -175,7 +175,7 @@ public record Corrections(
         return Lineage.carry(new Occlusion(present.tracks).process(present.mergeAsStored(found)), List.of(found));
     }
 
-    /** The same, with the open tracks continued by a labelling. The numbers of the checked tracks are then those of its labels. */
+    /** These corrections, with the open tracks continued by a labelling job. The numbers of the checked tracks are then those of its labels. */
     public Corrections on(List<Track> found) {
         String labelling = tracks.stream().anyMatch(CheckedTrack::staysOpen) ? labelling(found) : "";
         List<CheckedTrack> open = tracks.stream()

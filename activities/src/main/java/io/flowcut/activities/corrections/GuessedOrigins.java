@@ -53,7 +53,7 @@ final class GuessedOrigins {
         return guessed;
     }
 
-    /** It is if it has one of the very same masks, or covers half of them, as after a join or a mend. */
+    /** It is if it has one of the very same masks, or covers half of them, as after a join or a fix. */
     private static boolean isMadeOf(List<TrackMask> track, List<TrackMask> origin) {
         int covered = 0;
         for (TrackMask earlier : origin) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Continues open tracks with those of a new labelling. A person's masks stay exact, each in the track that was found of its object. They bind the
- * identity only where their classes differ or nothing else gives a number: people mark one object anew in each frame, and check the masks of a
+ * identity only where their classes differ or nothing else gives a number: people mark one object again in each frame, and check the masks of a
  * complete frame but not their numbers.
  */
 final class OpenTracks {

@@ -25,7 +25,7 @@ public record Removal(
         madeOf = Collections.unmodifiableSet(new TreeSet<>(madeOf));
     }
 
-    /** The same as a part of the video sees it that did not show the track, and so does not restore it with its own deletions. */
+    /** This removal as another part of the video sees it. That part did not show the track, and so does not restore it with its own deletions. */
     Removal elsewhere() {
         return new Removal(masks, madeOf, /* deleted= */ false, null);
     }

@@ -256,7 +256,7 @@ public final class TrackEdits {
     }
 
     /** Gives a track other masks in some frames; an empty one ends it there. */
-    public void mend(int id, Map<Integer, Rle> drawn) {
+    public void fixMasks(int id, Map<Integer, Rle> drawn) {
         if (visible(drawn).isEmpty() && drawn.keySet().containsAll(masks(id).keySet())) {
             delete(id);
         } else {

@@ -16,7 +16,7 @@ final class ObjectsPerFrame {
     /** Share of the frames that may lack objects. */
     private static final double TOLERATED = 0.2;
 
-    /** The same where the user has said how many there are. */
+    /** The share of the frames that may lack objects, where the user has given the object count. */
     private static final double TOLERATED_WITH_COUNT = 0.1;
 
     private final View view;

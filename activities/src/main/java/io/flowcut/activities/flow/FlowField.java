@@ -20,7 +20,7 @@ public record FlowField(int width, int height, float[] vectors) {
         return new FrameSize(width, height);
     }
 
-    /** The same with each dx and dy multiplied by a factor. */
+    /** This flow with each dx and dy multiplied by a factor. */
     public FlowField times(float across, float down) {
         float[] scaled = new float[vectors.length];
         for (int i = 0; i < scaled.length; i += 2) {
@@ -30,7 +30,7 @@ public record FlowField(int width, int height, float[] vectors) {
         return new FlowField(width, height, scaled);
     }
 
-    /** The same motion on a grid of another size. */
+    /** This flow on a grid of another size. */
     public FlowField resized(FrameSize size) {
         return new FlowField(
                         size.width(),

@@ -31,17 +31,17 @@ public final class ImageEncoder {
     }
 
     /** An image at a smaller size, for people to look at. */
-    public static byte[] jpeg(RgbImage picture, int width, int height) {
+    public static byte[] jpeg(RgbImage image, int width, int height) {
         return encode(
                 ".jpg",
-                PlaneFilter.downsample(picture, new FrameSize(width, height)),
+                PlaneFilter.downsample(image, new FrameSize(width, height)),
                 opencv_imgcodecs.IMWRITE_JPEG_QUALITY,
                 QUALITY);
     }
 
     /** An image without loss, packed in little time. */
-    public static byte[] png(RgbImage picture) {
-        Mat same = PlaneFilter.picture(picture, picture.width(), picture.height());
+    public static byte[] png(RgbImage image) {
+        Mat same = PlaneFilter.image(image, image.width(), image.height());
         return encode(".png", same, opencv_imgcodecs.IMWRITE_PNG_COMPRESSION, 1);
     }
 
@@ -55,13 +55,13 @@ public final class ImageEncoder {
         }
     }
 
-    /** @param picture red, green and blue; closed here */
-    private static byte[] encode(String ending, Mat picture, int setting, int value) {
-        try (picture;
+    /** @param image red, green and blue; closed here */
+    private static byte[] encode(String ending, Mat image, int setting, int value) {
+        try (image;
                 BytePointer encoded = new BytePointer();
                 IntPointer settings = new IntPointer(setting, value)) {
-            opencv_imgproc.cvtColor(picture, picture, opencv_imgproc.COLOR_RGB2BGR);
-            if (!opencv_imgcodecs.imencode(ending, picture, encoded, settings)) {
+            opencv_imgproc.cvtColor(image, image, opencv_imgproc.COLOR_RGB2BGR);
+            if (!opencv_imgcodecs.imencode(ending, image, encoded, settings)) {
                 throw new IllegalStateException("an image cannot be written as " + ending);
             }
             byte[] file = new byte[(int) encoded.limit()];

@@ -42,7 +42,7 @@ public final class Inpainting {
         for (int i = 0; i < colours.length; i++) {
             colours[i] = (byte) Math.round(weighted[i / 3 * 4 + i % 3]);
         }
-        try (Mat painted = PlaneFilter.picture(frame, frame.width(), frame.height());
+        try (Mat painted = PlaneFilter.image(frame, frame.width(), frame.height());
                 Mat blend = PlaneFilter.mat(colours, small.width(), small.height(), 3);
                 Mat where = PlaneFilter.mat(mask.pixels(), frame.width(), frame.height(), 1)) {
             PlaneFilter.resize(blend, frame.width(), frame.height(), opencv_imgproc.INTER_LINEAR);

@@ -78,13 +78,13 @@ final class OmeXml {
         return description.startsWith("<") && description.contains("OME");
     }
 
-    /** The same as {@link #uuid}, without reading all of a text that each file of a large set may repeat. */
+    /** Like {@link #uuid}, but without reading all of a text that each file of a large set may repeat. */
     static String uuidOf(String text) {
         Matcher root = TAG.matcher(text);
         return root.find() ? attributes(root.group(2)).getOrDefault("UUID", "") : "";
     }
 
-    /** The same as {@link #first} without its planes, likewise. */
+    /** Like {@link #first}, but without the planes, so that it does not read all of the text. */
     static Series firstOf(String text) {
         Map<String, String> pixels = TAG.matcher(text)
                 .results()

@@ -36,7 +36,7 @@ public record Orientation(boolean mirrored, int quarterTurns) {
         return (int) Math.floorMod(Math.round(Math.atan2(y, x) / (Math.PI / 2)), 4L);
     }
 
-    /** The same axis of x, without the mirroring. */
+    /** The orientation with this axis of x, and without the mirroring. */
     public Orientation unmirrored() {
         return mirrored ? new Orientation(false, (quarterTurns + 2) % 4) : this;
     }
@@ -81,7 +81,7 @@ public record Orientation(boolean mirrored, int quarterTurns) {
         return new RgbImage(upright.width(), upright.height(), apply(image.pixels(), image.size(), 3));
     }
 
-    /** The same for pixels of any number of bytes. */
+    /** The image as it is seen, for pixels of any number of bytes. */
     public byte[] apply(byte[] source, FrameSize stored, int channels) {
         if (equals(AS_STORED)) {
             return source;

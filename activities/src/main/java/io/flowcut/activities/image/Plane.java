@@ -188,7 +188,7 @@ public record Plane(int width, int height, byte[] values) {
         }
     }
 
-    /** The same with the values of another plane inside a mask. */
+    /** This plane with the values of another plane inside a mask. */
     public Plane with(Plane other, Plane mask) {
         try (Mat out = mat();
                 Mat others = other.mat();

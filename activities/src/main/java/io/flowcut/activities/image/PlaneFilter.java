@@ -17,7 +17,7 @@ public final class PlaneFilter {
     private PlaneFilter() {}
 
     /** An image at a smaller size, 3 bytes a pixel; the caller closes it. */
-    public static Mat picture(RgbImage image, int width, int height) {
+    public static Mat image(RgbImage image, int width, int height) {
         return resize(mat(image.pixels(), image.width(), image.height(), 3), width, height, opencv_imgproc.INTER_AREA);
     }
 
@@ -44,7 +44,7 @@ public final class PlaneFilter {
         return image;
     }
 
-    /** The same for a copy of an image; the caller closes it. */
+    /** A reduced copy of an image; the caller closes it. */
     public static Mat downsample(RgbImage image, FrameSize size) {
         return downsample(mat(image.pixels(), image.width(), image.height(), 3), size);
     }
@@ -69,8 +69,8 @@ public final class PlaneFilter {
 
     /** The pixels of an image at a smaller size, 3 bytes each. */
     public static byte[] pixels(RgbImage image, int width, int height) {
-        try (Mat picture = picture(image, width, height)) {
-            return bytes(picture);
+        try (Mat small = image(image, width, height)) {
+            return bytes(small);
         }
     }
 
@@ -142,7 +142,7 @@ public final class PlaneFilter {
      *
      * @param places x and y in {@code other} for each pixel; outside, its border pixels are repeated
      */
-    public static float[] difference(byte[] picture, byte[] other, float[] places, int width, int height) {
+    public static float[] difference(byte[] image, byte[] other, float[] places, int width, int height) {
         try (Mat source = mat(other, width, height, 3);
                 Mat map = mat(places, width, height, 2);
                 Mat seen = new Mat();
@@ -150,12 +150,12 @@ public final class PlaneFilter {
                 Scalar border = new Scalar()) {
             opencv_imgproc.remap(
                     source, seen, map, none, opencv_imgproc.INTER_LINEAR, opencv_core.BORDER_REPLICATE, border);
-            return difference(picture, bytes(seen));
+            return difference(image, bytes(seen));
         }
     }
 
-    /** The same where a homography gives the places: 3x3, row by row. */
-    public static float[] difference(byte[] picture, byte[] other, double[] homography, int width, int height) {
+    /** The difference per pixel between an image and another one that a homography maps onto it. The homography is 3x3, row by row. */
+    public static float[] difference(byte[] image, byte[] other, double[] homography, int width, int height) {
         try (Mat source = mat(other, width, height, 3);
                 Mat target = new Mat();
                 DoublePointer numbers = new DoublePointer(homography);
@@ -164,17 +164,17 @@ public final class PlaneFilter {
                 Scalar border = new Scalar()) {
             int how = opencv_imgproc.INTER_LINEAR | opencv_imgproc.WARP_INVERSE_MAP;
             opencv_imgproc.warpPerspective(source, target, map, size, how, opencv_core.BORDER_REPLICATE, border);
-            return difference(picture, bytes(target));
+            return difference(image, bytes(target));
         }
     }
 
-    /** The same for two images as they are. */
-    public static float[] difference(byte[] picture, byte[] seen) {
-        float[] difference = new float[picture.length / 3];
+    /** The mean absolute difference of the channels of two images, per pixel. */
+    public static float[] difference(byte[] image, byte[] seen) {
+        float[] difference = new float[image.length / 3];
         for (int i = 0, p = 0; i < difference.length; i++, p += 3) {
-            int sum = Math.abs((picture[p] & 0xff) - (seen[p] & 0xff))
-                    + Math.abs((picture[p + 1] & 0xff) - (seen[p + 1] & 0xff))
-                    + Math.abs((picture[p + 2] & 0xff) - (seen[p + 2] & 0xff));
+            int sum = Math.abs((image[p] & 0xff) - (seen[p] & 0xff))
+                    + Math.abs((image[p + 1] & 0xff) - (seen[p + 1] & 0xff))
+                    + Math.abs((image[p + 2] & 0xff) - (seen[p + 2] & 0xff));
             difference[i] = sum * (1 / 3f);
         }
         return difference;

@@ -76,7 +76,7 @@ public record RgbImage(int width, int height, byte[] pixels) {
         }
     }
 
-    /** The same with left and right exchanged. */
+    /** This image with left and right exchanged. */
     public RgbImage mirrored() {
         byte[] turned = new byte[pixels.length];
         for (int row = 0; row < pixels.length; row += 3 * width) {

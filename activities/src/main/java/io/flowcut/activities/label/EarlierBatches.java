@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What there is of packed labels before they are written anew.
+ * What there is of packed labels before they are written again.
  *
  * @param batches those of the published labels
  * @param tracksByBatch as in {@link OutputManifest}
@@ -50,7 +50,7 @@ public record EarlierBatches(
         }
     }
 
-    /** The same with the parts that an earlier attempt has staged. */
+    /** These batches, and the parts that an earlier attempt has staged. */
     EarlierBatches and(Set<String> staged) {
         return new EarlierBatches(batches, tracksByBatch, Sets.union(finished, staged));
     }

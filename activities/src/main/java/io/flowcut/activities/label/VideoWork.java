@@ -95,7 +95,7 @@ record VideoWork(VideoKeys keys, Planner planner, List<ModelUse> flowModels) {
                 : Optional.empty();
     }
 
-    /** The same with those proposers alone that have work in this video, whose shots are known. */
+    /** This work with only the proposers that apply to the video, whose shots must be known. */
     VideoWork applicable(Host host, StepProgress progress) {
         List<Proposer> applying = proposers().stream()
                 .filter(proposer -> chosenShots(proposer, host, progress)

@@ -140,7 +140,7 @@ public final class Benchmark {
     }
 
     /**
-     * The same for the graph of the instance network. Its tokens are random, and so the same on every device. They give about 80 small masks
+     * Measures the graph of the instance network. Its tokens are random, and so the same on every device. They give about 80 small masks
      * all over the frame, which show any rounding.
      */
     public Result runHead(Network<Graph> head, ModelRuntime runtime) {
@@ -187,12 +187,12 @@ public final class Benchmark {
         }
     }
 
-    /** The same for a model of the cache. */
+    /** Measures a model of the cache. */
     public Result run(ModelFolder model, ModelRuntime runtime) {
         return measure(runtime, model.engine().djlName(), () -> work(model, runtime));
     }
 
-    /** The same for the graph of a model that FlowCut trained. */
+    /** Measures the graph of a model that FlowCut trained. */
     public Result run(Path graph, ModelRuntime runtime) {
         return measure(runtime, Engines.ONNX_RUNTIME, () -> {
             Network<Graph> network = runtime.network(graph.toString(), graph);
@@ -213,12 +213,12 @@ public final class Benchmark {
         });
     }
 
-    /** The same for any work in PyTorch on so many frames. The output is that of its first call. */
+    /** Measures any work in PyTorch on so many frames. The output is that of its first call. */
     public Result run(int frames, Supplier<float[]> call, ModelRuntime runtime) {
         return measure(runtime, Engines.PYTORCH, () -> new Work(frames, false, call));
     }
 
-    /** The same for SAM as it follows an object by its memory. */
+    /** Measures SAM as it follows an object by its memory. */
     public Result track(ModelFolder folder, ModelRuntime runtime) {
         return measure(runtime, Engines.PYTORCH, () -> {
             Model<Sam> model = open(folder, runtime, Sam.class);

@@ -34,7 +34,7 @@ public record BinaryMask(int width, int height, byte[] pixels) {
         return where(width, height, new Box(0, 0, width, height), inside);
     }
 
-    /** The same within a box. */
+    /** The pixels within a box that pass a test, which gets their index. */
     public static BinaryMask where(int width, int height, Box box, IntPredicate inside) {
         byte[] pixels = new byte[width * height];
         for (int y = box.top(); y < box.bottom(); y++) {

@@ -38,7 +38,7 @@ public record BoxedMask(Box box, BinaryMask inside) {
                 && inside.pixels()[(y - box.top()) * box.width() + x - box.left()] != 0;
     }
 
-    /** The same, moved by whole pixels: the nearest to these distances. */
+    /** This mask, moved by the whole pixels that are nearest to these distances. */
     public BoxedMask moved(double x, double y) {
         return new BoxedMask(box.moved((int) Math.round(x), (int) Math.round(y)), inside);
     }

@@ -42,7 +42,7 @@ public record ColumnMask(Box box, int[] columns, int[] edges) {
         return edge % 2 == 1;
     }
 
-    /** The same, moved by whole pixels: the nearest to these distances. */
+    /** This mask, moved by the whole pixels that are nearest to these distances. */
     public ColumnMask moved(double x, double y) {
         return new ColumnMask(box.moved((int) Math.round(x), (int) Math.round(y)), columns, edges);
     }

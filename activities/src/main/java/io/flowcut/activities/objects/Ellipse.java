@@ -96,13 +96,13 @@ public record Ellipse(double x, double y, double major, double minor, double cos
         return major - minor < 1e-6 * major ? Double.NaN : Math.rint(100 * Math.toDegrees(Math.atan2(sin, cos))) / 100;
     }
 
-    /** The same shape at the place of another one, and turned half way to it. */
+    /** This ellipse at the place of another one, and turned half way to it. */
     public Ellipse following(Ellipse other) {
         Ellipse both = of(other.x, other.y, xx() + other.xx(), xy() + other.xy(), yy() + other.yy());
         return new Ellipse(other.x, other.y, major, minor, both.cos, both.sin);
     }
 
-    /** The same with axes half way to those of another one. */
+    /** This ellipse with axes half way to those of another one. */
     public Ellipse shapedLike(Ellipse other) {
         return new Ellipse(x, y, (major + other.major) / 2, (minor + other.minor) / 2, cos, sin);
     }

@@ -66,7 +66,7 @@ public record FrameObject(
         return new FrameObject(filled, true, score, ColourHistogram.NONE, null, null, null);
     }
 
-    /** The same with what else is known of it. */
+    /** This object with its identity, class and embedding. */
     public FrameObject with(@Nullable Identity identity, @Nullable String category, @Nullable Embedding embedding) {
         return new FrameObject(mask, boxOnly, score, colours, identity, category, embedding, activity);
     }

@@ -22,7 +22,7 @@ public record LabelMap(int width, int height, byte[] labels, byte @Nullable [] h
     /** Label of pixels that are not judged. */
     public static final int VOID = 255;
 
-    /** The same with 16 bits. */
+    /** The label of pixels that are not judged, in an image of 16 bits. */
     public static final int DEEP_VOID = 65535;
 
     public LabelMap(int width, int height, byte[] labels, byte @Nullable [] high) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps the parents of tracks that are numbered anew, combined or corrected. A division is known by its masks, the parent's last and the child's first, and
+ * Keeps the parents of tracks that are numbered again, combined or corrected. A division is known by its masks, the parent's last and the child's first, and
  * not by numbers. So it passes to whichever tracks have these masks afterwards, and is dropped where none has them or the two no longer follow each other.
  */
 public final class Lineage {

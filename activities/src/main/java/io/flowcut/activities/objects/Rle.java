@@ -380,7 +380,7 @@ public final class Rle {
         return new Rle(newWidth, newHeight, runs.toArray());
     }
 
-    /** The same with left and right exchanged. */
+    /** This mask with left and right exchanged. */
     public Rle mirrored() {
         SortedMap<Integer, Integer> lengths = new TreeMap<>();
         forEachColumnRun((x, top, length) -> lengths.put((width - 1 - x) * height + top, length));
@@ -403,7 +403,7 @@ public final class Rle {
         return new int[] {around.left(), around.top(), around.width(), around.height()};
     }
 
-    /** The same as a box. */
+    /** The smallest upright box around the mask. */
     public Box box() {
         Box known = box;
         if (known == null) {

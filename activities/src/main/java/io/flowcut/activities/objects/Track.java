@@ -57,7 +57,7 @@ public record Track(
         return named == null || named.name().equals(name);
     }
 
-    /** The same under another number, and without a parent, whose number may change too. */
+    /** This track under another number, and without a parent, whose number may change too. */
     public Track numbered(int number) {
         return new Track(number, score, masks, named);
     }

@@ -86,7 +86,7 @@ public final class LayeredMasks {
         return paint(frame, null);
     }
 
-    /** The same, with those of some pixels void that no object has. */
+    /** The labels of a frame, in which the unseen pixels are void unless an object has them. */
     public LabelMap paint(int frame, @Nullable Rle unseen) {
         return paint(masks(frame), unseen, labels, high);
     }

@@ -104,7 +104,7 @@ public final class MaskOverlay {
         return paint(labels);
     }
 
-    /** The same, with the line along other objects than those in colour: these have a label for each pixel. */
+    /** Colours the image, and draws the line along other objects than those in colour. These objects have a label for each pixel. */
     public BufferedImage paint(byte[] outlined) {
         byte[] palette = PalettePng.palette();
         int width = image.getWidth();

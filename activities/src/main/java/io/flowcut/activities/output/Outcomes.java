@@ -75,7 +75,7 @@ public final class Outcomes {
         }
     }
 
-    /** The same outcomes, with another result for each video that the function gives one for. */
+    /** Stores the outcomes again, with another result for each video that the function gives one for. */
     public ArtifactRef replace(ArtifactRef recorded, Function<VideoResult, Optional<VideoResult>> change) {
         return replace(recorded, change, StepProgress.UNSHOWN);
     }
@@ -83,7 +83,7 @@ public final class Outcomes {
     /** @param outcomes have the changes of all videos before the position {@code next} */
     private record Cursor(ArtifactRef outcomes, int next) {}
 
-    /** The same as the work of an activity, whose next attempt goes on after the last stored page. */
+    /** Replaces results as the work of an activity, whose next attempt goes on after the last stored page. */
     public ArtifactRef replace(
             ArtifactRef recorded, Function<VideoResult, Optional<VideoResult>> change, StepProgress progress) {
         Cursor start = progress.cursor()
@@ -119,12 +119,12 @@ public final class Outcomes {
                 from(0, outcomes).flatMap(outcome -> outcome.result().stream()).iterator();
     }
 
-    /** The same videos for a reader of their index, tracks and segments, which are fetched for several videos at once. */
+    /** The videos for a reader of their index, tracks and segments, which are fetched for several videos at once. */
     public static Iterable<VideoResult> prefetched(ArtifactStore store, Iterable<VideoResult> videos) {
         return prefetched(store, videos, video -> List.of(video.info().index(), video.tracks(), video.segments()));
     }
 
-    /** The same for a reader of only some artifacts of each. */
+    /** The videos for a reader of only some artifacts of each, which are fetched for several videos at once. */
     public static Iterable<VideoResult> prefetched(
             ArtifactStore store, Iterable<VideoResult> videos, Function<VideoResult, List<ArtifactRef>> read) {
         return Iterables.concat(Iterables.transform(Iterables.partition(videos, Parallel.REQUESTS), some -> {
@@ -133,7 +133,7 @@ public final class Outcomes {
         }));
     }
 
-    /** The same in memory, by the ids of the videos. */
+    /** The results of the labelled videos in memory, by the ids of the videos. */
     public Map<String, VideoResult> byId(ArtifactRef outcomes) {
         Map<String, VideoResult> videos = new LinkedHashMap<>();
         labelled(outcomes).forEach(video -> videos.put(video.videoId(), video));

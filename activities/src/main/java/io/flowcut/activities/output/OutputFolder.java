@@ -77,7 +77,7 @@ public final class OutputFolder {
                     && Files.size(file) == content.length
                     && Arrays.equals(Files.readAllBytes(file), content);
         } catch (IOException e) {
-            // It is written anew.
+            // It is written again.
             return false;
         }
     }

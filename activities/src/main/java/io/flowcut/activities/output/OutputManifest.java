@@ -109,7 +109,7 @@ public record OutputManifest(
         return references.get(0);
     }
 
-    /** The same with the corrections that the labels have. */
+    /** The outcomes of its videos, with the corrections that the labels have. */
     public ArtifactRef corrected() {
         return references.getLast();
     }

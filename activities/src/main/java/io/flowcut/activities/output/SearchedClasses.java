@@ -43,7 +43,7 @@ public record SearchedClasses(
                         || !method.has(Provenance.Source.PROMPTS));
     }
 
-    /** The same record for some of its videos. */
+    /** This record for only some of its videos. */
     public SearchedClasses among(Predicate<String> wanted) {
         return new SearchedClasses(classes, videos.stream().filter(wanted).toList(), uncertain);
     }

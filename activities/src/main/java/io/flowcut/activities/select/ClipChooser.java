@@ -37,7 +37,7 @@ public final class ClipChooser {
     /** The {@linkplain Signature#distance distance} from which a scene counts as another one. */
     public static final double OTHER_SCENE = 0.25;
 
-    /** The same for an object. Two events that show one kind of object are about 0.3 apart, and those of two kinds 0.45. */
+    /** The distance from which an object counts as another one. Two events that show one kind of object are about 0.3 apart, and those of two kinds 0.45. */
     static final double OTHER_OBJECT = 0.22;
 
     /** A clip whose activity times its distance is below this shows too little, or too little that is new, to come before other scenes. */

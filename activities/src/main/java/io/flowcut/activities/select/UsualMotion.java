@@ -52,7 +52,7 @@ final class UsualMotion {
 
     private static final double ALIKE_IF_SHARP = 1.7;
 
-    /** The same in a place that often moves, as water does where it glitters. One object that stays there reaches only a little more. */
+    /** The number of alike regions from which a texture begins to be usual in a place that often moves, as water does where it glitters. One object that stays there reaches only a little more. */
     private static final double ALIKE_IN_PLACE = 0.6;
 
     /** The shares of their activity that a blurred region and a usual one keep. */

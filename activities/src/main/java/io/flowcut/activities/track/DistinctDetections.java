@@ -15,7 +15,7 @@ record DistinctDetections(TrackingRules rules, DetectionTally tally) {
     /** The share of a mask that must be covered for it to be inside others, or to be filled by them. */
     private static final double COVERED = 0.7;
 
-    /** The same for the candidates of tiled inference, which has many duplicates and parts. */
+    /** The share that must be covered of a candidate of tiled inference, which has many duplicates and parts. */
     private static final double COVERED_CANDIDATE = 0.6;
 
     /** The IoU above which masks of different classes are one object, such as a car that is also called a truck. */

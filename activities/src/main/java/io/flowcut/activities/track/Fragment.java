@@ -109,7 +109,7 @@ record Fragment(Track track, Traits traits, Course course, double activity) {
         return 1;
     }
 
-    /** The same with another score. */
+    /** This fragment with another score. */
     Fragment with(Track scored) {
         return new Fragment(scored, traits, course, activity);
     }

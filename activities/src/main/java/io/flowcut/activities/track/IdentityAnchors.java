@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * takes that object's number and class. One that is anchored to two objects has switched between them, and is cut where it met the other track. The given
  * masks stay exact.
  *
- * <p>Many tools number the objects of each image anew. Such numbers would have most tracks switch to an object that they never came near. They are then
+ * <p>Many tools number the objects of each image again. Such numbers would have most tracks switch to an object that they never came near. They are then
  * taken to hold for their frame alone.
  */
 public final class IdentityAnchors {

@@ -28,7 +28,7 @@ record Traits(double frames, Spread area, Spread width, Spread appearance) {
     record Spread(double[] mean, double variance) {
         static final Spread NONE = new Spread(new double[0], 0);
 
-        /** The same where another one has a share. */
+        /** This spread, mixed with a share of another one. */
         Spread with(Spread other, double share) {
             if (share == 1) {
                 return other;
@@ -72,7 +72,7 @@ record Traits(double frames, Spread area, Spread width, Spread appearance) {
         return doubles;
     }
 
-    /** The same with those of some sightings that show an object alone. */
+    /** These traits, updated by some sightings that show an object alone. */
     Traits with(Stream<Sighting> sightings) {
         Traits all = this;
         for (Sighting seen : sightings.filter(Sighting::alone).toList()) {
@@ -81,7 +81,7 @@ record Traits(double frames, Spread area, Spread width, Spread appearance) {
         return all;
     }
 
-    /** The same with those of later frames. */
+    /** These traits, updated by those of later frames. */
     Traits with(Traits later) {
         if (later.frames == 0) {
             return this;

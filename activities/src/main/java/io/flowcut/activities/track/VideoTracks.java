@@ -40,7 +40,7 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
         return read(store, video, new MaskSpill(store.spills(), SignOfLife::give));
     }
 
-    /** The same, for as long as a spill is open. */
+    /** The tracks that were found in a video. They can be read for as long as the spill is open. */
     public static VideoTracks read(ArtifactStore store, VideoResult video, MaskSpill spill) {
         return of(video.info(), read(store, video.tracks(), spill));
     }
@@ -64,7 +64,7 @@ public record VideoTracks(String videoId, int frames, int width, int height, Lis
         forEach(store, video.tracks(), progress, consumer);
     }
 
-    /** The same of any stored tracks. */
+    /** Hands over any stored tracks, one after the other. */
     public static void forEach(
             ArtifactStore store, ArtifactRef tracks, StepProgress progress, Consumer<Track> consumer) {
         try (MaskSpill spill = MaskSpill.beside(store, progress);

@@ -12,8 +12,8 @@ import io.flowcut.activities.training.experiments.TrackedWorkflow;
 import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
 import io.flowcut.activities.training.experiments.TrainingTracker;
 import io.flowcut.activities.training.run.DatasetReader;
-import io.flowcut.activities.training.run.LegTrainer;
-import io.flowcut.activities.training.run.LegTrainer.LegLength;
+import io.flowcut.activities.training.run.IntervalTrainer;
+import io.flowcut.activities.training.run.IntervalTrainer.IntervalLength;
 import io.flowcut.activities.training.run.ModelPublisher;
 import io.flowcut.activities.training.run.StoredFolder;
 import io.flowcut.activities.training.run.TrainingBackend;
@@ -24,9 +24,9 @@ import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrainingActivities;
 import io.flowcut.workflows.training.TrainingActivities.ContestRequest;
 import io.flowcut.workflows.training.TrainingActivities.DataRequest;
+import io.flowcut.workflows.training.TrainingActivities.IntervalRequest;
+import io.flowcut.workflows.training.TrainingActivities.IntervalResult;
 import io.flowcut.workflows.training.TrainingActivities.LabelsRequest;
-import io.flowcut.workflows.training.TrainingActivities.LegRequest;
-import io.flowcut.workflows.training.TrainingActivities.LegResult;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
 import io.flowcut.workflows.training.TrainingActivities.ValidationRequest;
@@ -43,7 +43,7 @@ public record TrainingActivitiesImpl(
         TrainingBackend backend,
         DatasetReader datasets,
         FileSystem outputs,
-        LegLength length,
+        IntervalLength length,
         TrainingTracker tracker)
         implements TrainingActivities {
     /** To be raised when the same model gets other metrics. */
@@ -66,16 +66,17 @@ public record TrainingActivitiesImpl(
 
     @Override
     public RoundState prepareRound(RoundRequest request) {
-        return ActivityBoundary.call(progress -> new LegTrainer(store, backend, length).prepare(request));
+        return ActivityBoundary.call(progress -> new IntervalTrainer(store, backend, length).prepare(request));
     }
 
     @Override
-    public LegResult trainLeg(LegRequest request) {
-        return ActivityBoundary.call(reporter -> new LegTrainer(store, backend, length).run(request, reporter::report));
+    public IntervalResult trainInterval(IntervalRequest request) {
+        return ActivityBoundary.call(
+                reporter -> new IntervalTrainer(store, backend, length).run(request, reporter::report));
     }
 
     @Override
-    public LegResult runTrainer(TrainingRequest request) {
+    public IntervalResult runTrainer(TrainingRequest request) {
         TrainingState state = request.resumeFrom().orElseThrow();
         TrackedWorkflow workflow = TrackingActivitiesImpl.currentWorkflow();
         return ActivityBoundary.call(progress -> {

@@ -51,18 +51,18 @@ public record FrameClock(
                 new TreeSet<>(Ints.asList(VideoIndex.afterPauses(video, store))));
     }
 
-    /** The same with a constant number of frames a second. */
+    /** This clock with a constant number of frames a second. */
     public FrameClock at(double rate) {
         return new FrameClock(
                 frame -> frame / rate, true, spans, pixelAspect, List.of(), Collections.emptyNavigableSet());
     }
 
-    /** The same where the times are a guess. */
+    /** This clock, marked as one whose times are a guess. */
     public FrameClock assumed() {
         return new FrameClock(times, false, spans, pixelAspect, warnings, afterPauses);
     }
 
-    /** The same where frames share their masks as those of another clock do. */
+    /** This clock, with frames that share their masks as those of another clock do. */
     public FrameClock sharing(FrameClock other) {
         return new FrameClock(times, isKnown, other.spans, pixelAspect, warnings, afterPauses);
     }

@@ -160,7 +160,7 @@ public final class SharedDecoders implements AutoCloseable {
     }
 
     /** Takes a decoder that is free; else it waits until any is given back, and returns false. */
-    @SuppressWarnings("WaitNotInLoop") // the caller's loop chooses anew
+    @SuppressWarnings("WaitNotInLoop") // the caller's loop chooses again
     private boolean take(Shared decoder) {
         if (!decoder.busy) {
             decoder.busy = true;

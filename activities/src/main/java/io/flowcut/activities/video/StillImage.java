@@ -40,7 +40,7 @@ public final class StillImage implements FrameSource {
         return read(index, Integer.MAX_VALUE);
     }
 
-    /** The same with at most so many pixels along its longer side. */
+    /** Reads the image with at most so many pixels along its longer side. */
     public RgbImage read(int index, int longest) {
         Objects.checkIndex(index, 1);
         return decoder.decode(file.toString(), content, levels.reading(/* upright= */ true), longest);

@@ -332,12 +332,12 @@ public sealed interface VideoIndex {
         return open(info, storage, Integer.MAX_VALUE);
     }
 
-    /** The same, with frames whose longer side has at most {@code longest} pixels. */
+    /** Opens a video with frames whose longer side has at most {@code longest} pixels. */
     static FrameSource open(VideoInfo info, Storage storage, int longest) {
         return open(info, storage, longest, SharedDecoders.unshared());
     }
 
-    /** The same, with decoders that other readers use as well. */
+    /** Opens a video with decoders that other readers use as well. */
     static FrameSource open(VideoInfo info, Storage storage, int longest, SharedDecoders decoders) {
         Location place = Location.of(info.source().uri());
         VideoIndex index = RecentArtifacts.index(storage.artifacts(), info.index());

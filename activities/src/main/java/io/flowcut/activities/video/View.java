@@ -253,7 +253,7 @@ public final class View {
         return renumbered(new Segment(shown, placed));
     }
 
-    /** The same with the frame indices alone. */
+    /** A segment of this view with the frame indices of the whole video, and with its pixels unchanged. */
     public Segment renumbered(Segment segment) {
         return new Segment(segment.frames().stream().map(this::place).toList(), segment.objects());
     }

@@ -357,7 +357,7 @@ class CvatImportTest {
                 edits -> edits.cut(1, 4, 8),
                 edits -> edits.split(1, 8),
                 edits -> edits.join(List.of(1, 2)),
-                edits -> edits.mend(1, Map.of(3, box(40, 0, 50, 10))),
+                edits -> edits.fixMasks(1, Map.of(3, box(40, 0, 50, 10))),
                 edits -> {
                     edits.delete(2);
                     edits.add(Map.of(0, box(50, 40, 60, 46)));
@@ -379,7 +379,7 @@ class CvatImportTest {
 
     @Test
     void twoPeopleWhoCorrectOtherFramesOfOneExportBothKeepTheirWork() throws IOException {
-        Corrections first = edited(edits -> edits.mend(1, Map.of(3, box(40, 0, 50, 10))));
+        Corrections first = edited(edits -> edits.fixMasks(1, Map.of(3, box(40, 0, 50, 10))));
         List<TrackMask> second = new ArrayList<>(UPPER.masks());
         second.set(9, new TrackMask(9, box(30, 0, 40, 10), 1));
 
@@ -484,8 +484,9 @@ class CvatImportTest {
                 new Conflict(edits -> edits.delete(1), List.of(moved(UPPER, 9), LOWER)),
                 new Conflict(edits -> edits.delete(1), List.of(named(UPPER, "rat"), LOWER)),
                 new Conflict(edits -> edits.cut(1, 8, 12), List.of(moved(UPPER, 9), LOWER)),
-                new Conflict(edits -> edits.mend(1, Map.of(9, box(40, 0, 50, 10))), List.of(LOWER)),
-                new Conflict(edits -> edits.mend(1, Map.of(9, box(40, 0, 50, 10))), List.of(moved(UPPER, 9), LOWER)))) {
+                new Conflict(edits -> edits.fixMasks(1, Map.of(9, box(40, 0, 50, 10))), List.of(LOWER)),
+                new Conflict(
+                        edits -> edits.fixMasks(1, Map.of(9, box(40, 0, 50, 10))), List.of(moved(UPPER, 9), LOWER)))) {
             Corrections later = edited(conflict.here());
             CvatImport file = fromCvat(conflict.inFile());
 

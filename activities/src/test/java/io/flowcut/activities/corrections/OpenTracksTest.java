@@ -82,12 +82,12 @@ class OpenTracksTest {
     }
 
     @Test
-    void namingAcceptingAndMendingLeaveTheOtherMasksToTheNextModelAndDoNotTeachThem() {
+    void namingAcceptingAndFixingLeaveTheOtherMasksToTheNextModelAndDoNotTeachThem() {
         List<Track> first = List.of(at(1, 3), at(2, 33), at(3, 63));
         edit(first, edits -> {
             edits.name(1, "fish");
             edits.accept(2);
-            edits.mend(3, Map.of(7, square(60)));
+            edits.fixMasks(3, Map.of(7, square(60)));
         });
         assertThat(corrections.apply(first))
                 .extracting(OpenTracksTest::places)

@@ -100,7 +100,7 @@ class OverlapsTest {
     @Test
     void aFixedMaskIsAPersonsAndChangesNoOtherMask() {
         Rle larger = mask(HEAD.grown(2, 2), 2);
-        List<Track> fixed = edit(FOUND, Finder.DETECTOR, edits -> edits.mend(2, Map.of(2, larger)))
+        List<Track> fixed = edit(FOUND, Finder.DETECTOR, edits -> edits.fixMasks(2, Map.of(2, larger)))
                 .apply(FOUND);
         assertThat(fixed.get(0)).isEqualTo(PERSON);
         assertThat(fixed.get(1).masks())

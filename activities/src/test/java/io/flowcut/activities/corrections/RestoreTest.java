@@ -188,7 +188,7 @@ class RestoreTest {
                 case 7 -> edit(edits -> edits.split(id, frame));
                 case 8 -> edit(edits -> edits.cut(id, frame, frame + 1));
                 case 9 ->
-                    edit(edits -> edits.mend(id, Map.of(frame, mask(Collections.min(new Shown(one).lanes()), 1))));
+                    edit(edits -> edits.fixMasks(id, Map.of(frame, mask(Collections.min(new Shown(one).lanes()), 1))));
                 default -> mix(one, other, edits -> edits.swap(List.of(id, other.id()), frame));
             }
         }

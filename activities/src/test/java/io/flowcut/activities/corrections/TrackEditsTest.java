@@ -165,7 +165,7 @@ class TrackEditsTest {
     }
 
     @Test
-    void aDrawnObjectLeavesTheTrackBelowItWholeAndMendingChangesOnlyItsFrames() {
+    void aDrawnObjectLeavesTheTrackBelowItWholeAndFixingChangesOnlyItsFrames() {
         List<Track> found = List.of(track(1, 0, 0, 3));
         Rle nothing = square(0).without(square(0));
         Corrections added = edit(found, Corrections.NONE, edits -> edits.add(Map.of(0, square(1), 1, square(1))));
@@ -177,8 +177,8 @@ class TrackEditsTest {
                 .containsOnly(square(1));
         assertThat(edit(found, added, edits -> edits.delete(2)).apply(found)).isEqualTo(found);
 
-        Corrections mended = edit(found, added, edits -> edits.mend(1, Map.of(1, square(40), 2, nothing)));
-        assertThat(mended.apply(found).get(0).masks())
+        Corrections fixed = edit(found, added, edits -> edits.fixMasks(1, Map.of(1, square(40), 2, nothing)));
+        assertThat(fixed.apply(found).get(0).masks())
                 .extracting(TrackMask::mask)
                 .containsExactly(square(0), square(40));
     }
@@ -265,7 +265,7 @@ class TrackEditsTest {
                 edits -> edits.split(1, 7),
                 edits -> edits.swap(List.of(1, 2), 7),
                 edits -> edits.cut(1, 1, 8),
-                edits -> edits.mend(1, Map.of(2, square(2), 3, square(3))));
+                edits -> edits.fixMasks(1, Map.of(2, square(2), 3, square(3))));
 
         for (Consumer<TrackEdits> kind : kinds) {
             Corrections saved = Json.own(Json.bytes(edit(found, others, kind)), Corrections.class);

@@ -11,7 +11,7 @@ import io.flowcut.activities.method.ProposerTraits;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Track;
 import io.flowcut.activities.objects.TrackMask;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
 import io.flowcut.activities.video.VideoIndex;
@@ -161,7 +161,7 @@ class DoubtFinderTest {
 
     @Test
     void whatAMovingCameraChangesNeedsNoTrack() {
-        images = frame -> Pictures.moving(WIDTH, HEIGHT, frame, 3, 1);
+        images = frame -> TestImages.moving(WIDTH, HEIGHT, frame, 3, 1);
         assertThat(causes(WALKER)).isEmpty();
     }
 

@@ -119,7 +119,7 @@ class EvaluationTest {
     }
 
     @Test
-    void refusesFoldersWithoutPicturesAndBrokenOnes(@TempDir Path folder) throws IOException {
+    void refusesFoldersWithoutImagesAndBrokenOnes(@TempDir Path folder) throws IOException {
         assertThatThrownBy(() -> TrackEvaluation.of(folder, folder)).isInstanceOf(FlowCutException.class);
         assertThatThrownBy(() -> TrackEvaluation.of(folder.resolve("none"), folder))
                 .isInstanceOf(FlowCutException.class);
@@ -148,17 +148,17 @@ class EvaluationTest {
     }
 
     private static void writeGrey(Path folder, String name, int size, IntBinaryOperator level) throws IOException {
-        BufferedImage picture = new BufferedImage(size, size, BufferedImage.TYPE_BYTE_GRAY);
+        BufferedImage image = new BufferedImage(size, size, BufferedImage.TYPE_BYTE_GRAY);
         for (int y = 0; y < size; y++) {
             for (int x = 0; x < size; x++) {
-                picture.getRaster().setSample(x, y, 0, Math.clamp(level.applyAsInt(x, y), 0, 255));
+                image.getRaster().setSample(x, y, 0, Math.clamp(level.applyAsInt(x, y), 0, 255));
             }
         }
         Files.createDirectories(folder);
-        ImageIO.write(picture, "png", folder.resolve(name + ".png").toFile());
+        ImageIO.write(image, "png", folder.resolve(name + ".png").toFile());
     }
 
-    /** A disc that leaves the picture: of its last frame an edge of a few dark pixels is left. */
+    /** A disc that leaves the image: of its last frame an edge of a few dark pixels is left. */
     @Test
     void aMaskWithSoftEdgesIsOneObject(@TempDir Path folder) throws IOException {
         for (double softness : new double[] {1, 6}) {
@@ -187,7 +187,7 @@ class EvaluationTest {
     }
 
     @Test
-    void aFrameWithTruthButWithoutAPictureOfTheTracksIsRefused(@TempDir Path folder) throws IOException {
+    void aFrameWithTruthButWithoutAnImageOfTheTracksIsRefused(@TempDir Path folder) throws IOException {
         Path truth = folder.resolve("truth");
         Path found = folder.resolve("found");
         for (String name : List.of("0", "1", "2")) {

@@ -24,7 +24,7 @@ class CoarseFlowTest {
     }
 
     @Test
-    void comesBackInCellsOfAnEighthOfAWidePicture() {
+    void comesBackInCellsOfAnEighthOfAWideImage() {
         FlowField field = smooth(856, 480);
         CoarseFlow.Motion motion =
                 CoarseFlow.decode(CoarseFlow.encode(new FlowPair(Optional.of(field), Optional.empty())));
@@ -38,7 +38,7 @@ class CoarseFlowTest {
     }
 
     @Test
-    void comesBackAsItWasOnASmallPicture() {
+    void comesBackAsItWasOnASmallImage() {
         for (int[] size : new int[][] {{60, 40}, {1, 1}, {100, 1}}) {
             FlowField field = smooth(size[0], size[1]);
             byte[] record = CoarseFlow.encode(new FlowPair(Optional.empty(), Optional.of(field)));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Npy;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.workflows.config.FlowConfig;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -20,7 +20,7 @@ class DisFlowTest {
     private static final FlowConfig CONFIG = new FlowConfig(FlowConfig.DIS, 1, 854);
 
     /**
-     * The golden fields are by OpenCV 5.0 with several threads; 4.13 on one thread differs where the picture has no
+     * The golden fields are by OpenCV 5.0 with several threads; 4.13 on one thread differs where the image has no
      * texture: 0.005, 0.010 and 0.005 pixels in the mean were measured.
      */
     @ParameterizedTest
@@ -30,7 +30,7 @@ class DisFlowTest {
         Npy golden = Npy.read(folder.resolve(name + ".flow.npy"));
         try (DisFlow dis = new DisFlow(CONFIG)) {
             FlowField field = dis.estimate(
-                    Pictures.read(folder.resolve(name + ".a.png")), Pictures.read(folder.resolve(name + ".b.png")));
+                    TestImages.read(folder.resolve(name + ".a.png")), TestImages.read(folder.resolve(name + ".b.png")));
             assertThat(field.height()).isEqualTo(golden.shape()[0]);
             assertThat(field.width()).isEqualTo(golden.shape()[1]);
             double difference = 0;
@@ -47,8 +47,8 @@ class DisFlowTest {
     @ParameterizedTest
     @CsvSource({"64, 64", "65, 97", "16, 16", "17, 16", "300, 16", "16, 300", "33, 31", "854, 480"})
     void findsATranslation(int width, int height) {
-        RgbImage from = Pictures.moving(width, height, 0, 1.5, -1);
-        RgbImage to = Pictures.moving(width, height, 1, 1.5, -1);
+        RgbImage from = TestImages.moving(width, height, 0, 1.5, -1);
+        RgbImage to = TestImages.moving(width, height, 1, 1.5, -1);
         try (DisFlow dis = new DisFlow(CONFIG)) {
             FlowField field = dis.estimate(from, to);
             assertThat(field.width()).isEqualTo(width);
@@ -64,9 +64,9 @@ class DisFlowTest {
     }
 
     @Test
-    void reducesLargePicturesAndGivesVectorsOfTheReducedField() {
+    void reducesLargeImagesAndGivesVectorsOfTheReducedField() {
         try (DisFlow dis = new DisFlow(new FlowConfig("dis", 1, 200))) {
-            FlowField field = dis.estimate(Pictures.moving(400, 300, 0, 4, 0), Pictures.moving(400, 300, 1, 4, 0));
+            FlowField field = dis.estimate(TestImages.moving(400, 300, 0, 4, 0), TestImages.moving(400, 300, 1, 4, 0));
             assertThat(field.width()).isEqualTo(200);
             assertThat(field.height()).isEqualTo(150);
             double mean = 0;
@@ -78,9 +78,9 @@ class DisFlowTest {
     }
 
     @Test
-    void anElongatedPictureIsReducedToOneThatStillHasFlow() {
+    void anElongatedImageIsReducedToOneThatStillHasFlow() {
         try (DisFlow dis = new DisFlow(new FlowConfig("dis", 1, 64))) {
-            FlowField field = dis.estimate(Pictures.moving(4096, 64, 0, 4, 0), Pictures.moving(4096, 64, 1, 4, 0));
+            FlowField field = dis.estimate(TestImages.moving(4096, 64, 0, 4, 0), TestImages.moving(4096, 64, 1, 4, 0));
             assertThat(field.width()).isEqualTo(64);
             assertThat(field.height()).isEqualTo(1);
         }
@@ -88,9 +88,9 @@ class DisFlowTest {
 
     @Test
     void anEarlierEstimateDoesNotLeakIntoTheNext() {
-        RgbImage a = Pictures.moving(128, 96, 0, 3, 1);
-        RgbImage b = Pictures.moving(128, 96, 1, 3, 1);
-        RgbImage c = Pictures.moving(128, 96, 5, 3, 1);
+        RgbImage a = TestImages.moving(128, 96, 0, 3, 1);
+        RgbImage b = TestImages.moving(128, 96, 1, 3, 1);
+        RgbImage c = TestImages.moving(128, 96, 5, 3, 1);
         try (DisFlow used = new DisFlow(CONFIG);
                 DisFlow fresh = new DisFlow(CONFIG)) {
             used.estimate(c, a);
@@ -99,7 +99,7 @@ class DisFlowTest {
         }
     }
 
-    /** What a network of small pictures needs: borders of motion within a few pixels. */
+    /** What a network of small images needs: borders of motion within a few pixels. */
     @Test
     void theFineOneFindsTheBordersOfSmallThingsWhereMediumBlursThem() {
         int left = 60;
@@ -163,9 +163,10 @@ class DisFlowTest {
     }
 
     @Test
-    void refusesPicturesOfDifferentSize() {
+    void refusesImagesOfDifferentSize() {
         try (DisFlow dis = new DisFlow(CONFIG)) {
-            assertThatThrownBy(() -> dis.estimate(Pictures.moving(64, 64, 0, 0, 0), Pictures.moving(64, 65, 0, 0, 0)))
+            assertThatThrownBy(
+                            () -> dis.estimate(TestImages.moving(64, 64, 0, 0, 0), TestImages.moving(64, 65, 0, 0, 0)))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("64x65");
         }
@@ -173,8 +174,8 @@ class DisFlowTest {
 
     @Test
     void nativeMemoryDoesNotGrowWithTheNumberOfPairs() {
-        RgbImage a = Pictures.moving(640, 480, 0, 2, 1);
-        RgbImage b = Pictures.moving(640, 480, 1, 2, 1);
+        RgbImage a = TestImages.moving(640, 480, 0, 2, 1);
+        RgbImage b = TestImages.moving(640, 480, 1, 2, 1);
         try (DisFlow dis = new DisFlow(CONFIG)) {
             dis.estimate(a, b);
             long before = Pointer.totalBytes();

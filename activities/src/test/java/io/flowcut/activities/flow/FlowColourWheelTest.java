@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.Npy;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.TestData;
+import io.flowcut.activities.testing.TestImages;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +19,7 @@ class FlowColourWheelTest {
         Path folder = Golden.folder("flow");
         Npy flow = Npy.read(folder.resolve(name + ".flow.npy"));
         FlowField field = new FlowField(flow.shape()[1], flow.shape()[0], flow.floats());
-        RgbImage expected = Pictures.read(folder.resolve(name + ".wheel.png"));
+        RgbImage expected = TestImages.read(folder.resolve(name + ".wheel.png"));
         RgbImage drawn = FlowColourWheel.render(field);
         assertThat(drawn.width()).isEqualTo(expected.width());
         assertThat(drawn.height()).isEqualTo(expected.height());

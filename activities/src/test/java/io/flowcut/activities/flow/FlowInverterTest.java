@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.Golden;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.workflows.config.FlowConfig;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -59,8 +59,8 @@ class FlowInverterTest {
     @Test
     void comesNearTheFlowBackOfRealFrames() {
         var folder = Golden.folder("flow");
-        RgbImage a = Pictures.read(folder.resolve("bmx-trees.a.png"));
-        RgbImage b = Pictures.read(folder.resolve("bmx-trees.b.png"));
+        RgbImage a = TestImages.read(folder.resolve("bmx-trees.a.png"));
+        RgbImage b = TestImages.read(folder.resolve("bmx-trees.b.png"));
         try (DisFlow dis = new DisFlow(new FlowConfig("dis", 1, 854))) {
             FlowField derived = new FlowInverter().process(dis.estimate(a, b));
             FlowField estimated = dis.estimate(b, a);

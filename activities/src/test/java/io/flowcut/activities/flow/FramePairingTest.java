@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class FramePairingTest {
     @Test
-    void leadsAStrideToEitherSide() {
+    void pairsAFrameWithThoseOneStrideBeforeAndAfter() {
         FramePairing pairing = new FramePairing(10, 3, false);
         assertThat(pairing.next(0)).hasValue(3);
         assertThat(pairing.next(6)).hasValue(9);
@@ -36,7 +36,7 @@ class FramePairingTest {
     }
 
     @Test
-    void theOnlyFrameOfAVideoLeadsNowhere() {
+    void theOnlyFrameOfAVideoHasNoPair() {
         assertThat(new FramePairing(1, 1, false).next(0)).isEmpty();
         assertThat(new FramePairing(1, 1, false).previous(0)).isEmpty();
     }

@@ -283,7 +283,7 @@ class DatasetStepsTest {
     }
 
     @Test
-    void exportsOnePictureAFrameWithTheSmallerMaskInFront() throws IOException {
+    void exportsOneImageAFrameWithTheSmallerMaskInFront() throws IOException {
         VideoResult video = ok(0, "a").result().orElseThrow();
         activities.exportMasks(
                 new ExportRequest(video, PipelineConfig.DEFAULT, out.toUri().toString()));

@@ -76,7 +76,7 @@ class PalettePngTest {
     }
 
     @Test
-    void refusesDamagedPicturesInOneLine() {
+    void refusesDamagedImagesInOneLine() {
         byte[] whole = PalettePng.encode(random(new Random(4), 20, 20));
         Random random = new Random(9);
         int refused = 0;
@@ -97,7 +97,7 @@ class PalettePngTest {
     }
 
     @Test
-    void refusesColourPictures() throws IOException {
+    void refusesColourImages() throws IOException {
         ByteArrayOutputStream colour = new ByteArrayOutputStream();
         ImageIO.write(new BufferedImage(4, 4, BufferedImage.TYPE_INT_RGB), "png", colour);
         assertThatThrownBy(() -> PalettePng.decode(colour.toByteArray(), "rgb.png"))
@@ -120,10 +120,10 @@ class PalettePngTest {
     }
 
     @Test
-    void aGreyPictureOfBlackAndWhiteIsAMaskOfOneObject() throws IOException {
+    void aGreyImageOfBlackAndWhiteIsAMaskOfOneObject() throws IOException {
         assertThat(PalettePng.decode(grey(0, 255, 255, 0), "mask.png").labels()).containsExactly(0, 1, 1, 0);
         assertThat(PalettePng.decode(grey(0, 3, 255, 0), "labels.png").labels()).containsExactly(0, 3, -1, 0);
-        // In a palette picture 255 is void, also where nothing else is.
+        // In a palette image 255 is void, also where nothing else is.
         LabelMap onlyVoid = new LabelMap(2, 1, new byte[] {0, -1});
         assertThat(PalettePng.decode(PalettePng.encode(onlyVoid), "void.png").labels())
                 .containsExactly(0, -1);

@@ -30,10 +30,10 @@ class CrfSegmenterTest {
         }
         MaskStep.Masks refining = CrfSegmenter.masks(
                 video.info(),
-                (picture, coarse) -> coarse.stream()
+                (image, coarse) -> coarse.stream()
                         .map(one -> new FrameObject(
                                 Rle.encode(new BinaryMask(2, 2, new byte[] {1, 0, 0, 0})),
-                                FakeVideo.index(picture) / 100.0))
+                                FakeVideo.index(image) / 100.0))
                         .toList());
         MaskStep step = new MaskStep(video.open(), StepRecords.open(tokenMasks), 0, refining);
         List<byte[]> records = StepRecords.of(step, CHUNK);

@@ -37,7 +37,7 @@ class FrameTokensTest {
     }
 
     @Test
-    void showTheColoursOfThePictureAndWhereFlowExplainsMoreThanTheCamera() {
+    void showTheColoursOfTheImageAndWhereFlowExplainsMoreThanTheCamera() {
         PannedShot shot = new PannedShot(2, 80, 83, 86);
         FrameTokens tokens = shot.tokens().get(1);
         double[] support = shot.means(1, tokens.support(), tokens.rows(), tokens.columns());

@@ -43,7 +43,7 @@ class ShotChangesTest {
     }
 
     @Test
-    void aShotBeginsWhereAnotherPictureDoesAndStays() {
+    void aShotBeginsWhereAnotherImageDoesAndStays() {
         assertThat(shots(20, 21, 20, 20, 21, 70, 70, 71, 70, 70, 30, 30, 31)).containsExactly(0, 5, 10);
         assertThat(shots(20)).containsExactly(0);
     }

@@ -42,8 +42,8 @@ class TokensStepTest {
         return read;
     }
 
-    private static int index(Optional<TokensStep.ScaledFrame> picture) {
-        return picture.map(TokensStep.ScaledFrame::image).map(FakeVideo::index).orElse(NONE);
+    private static int index(Optional<TokensStep.ScaledFrame> image) {
+        return image.map(TokensStep.ScaledFrame::image).map(FakeVideo::index).orElse(NONE);
     }
 
     @Test

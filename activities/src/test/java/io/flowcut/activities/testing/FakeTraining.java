@@ -64,7 +64,7 @@ public final class FakeTraining implements TrainingBackend {
 
     private volatile Optional<ArtifactStore> store = Optional.empty();
 
-    /** Keeps a picture of samples with each validation in this store. */
+    /** Keeps an image of samples with each validation in this store. */
     public FakeTraining storing(ArtifactStore artifacts) {
         store = Optional.of(artifacts);
         return this;
@@ -191,7 +191,7 @@ public final class FakeTraining implements TrainingBackend {
             pause();
             int clipsOfAStep = config.loop().batch() * config.loop().accumulation();
             for (int i = 0; i < clipsOfAStep; i++) {
-                int seen = clips.clip(step * clipsOfAStep + i).pictures().rgb()[0] & 0xFF;
+                int seen = clips.clip(step * clipsOfAStep + i).images().rgb()[0] & 0xFF;
                 for (int w = 0; w < WEIGHTS; w++) {
                     double before = weights[(w + WEIGHTS - 1) % WEIGHTS];
                     weights[w] = Math.sin(weights[w] + 0.3 * before + seen * scale);

@@ -43,9 +43,9 @@ public final class FakeVideo {
         return open;
     }
 
-    /** The index of the frame that a picture shows. */
-    public static int index(RgbImage picture) {
-        return picture.pixels()[0];
+    /** The index of the frame that an image shows. */
+    public static int index(RgbImage image) {
+        return image.pixels()[0];
     }
 
     public FrameSource open() {

@@ -93,7 +93,7 @@ class IdentityAnchorsTest {
     }
 
     @Test
-    void numbersThatWereGivenAnewInEachFrameDoNotCutTracksThatNeverMet() {
+    void numbersThatWereGivenAgainInEachFrameDoNotCutTracksThatNeverMet() {
         List<Track> tracks = anchored(
                 List.of(
                         given(1, "cell", 0, 10, 9, 100),

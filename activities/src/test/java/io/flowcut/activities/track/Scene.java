@@ -14,14 +14,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Boxes that move over a picture of 120x80, with their masks and exact flow. */
+/** Boxes that move over an image of 120x80, with their masks and exact flow. */
 public final class Scene {
     static final int WIDTH = 120;
     static final int HEIGHT = 80;
 
     private Scene() {}
 
-    /** A box of 20x16 at a place, or nothing where it is out of the picture. */
+    /** A box of 20x16 at a place, or nothing where it is out of the image. */
     public static Rle box(int left, int top) {
         return box(left, top, 20, 16);
     }
@@ -72,7 +72,7 @@ public final class Scene {
         return new FlowPair(Optional.of(motion(dx, dy)), Optional.of(motion(-dx, -dy)));
     }
 
-    /** The same with the camera's motion that is in it. */
+    /** The flow, with the camera's motion that is in it. */
     static CoarseFlow.Motion withCamera(FlowPair flow) {
         return new CoarseFlow.Motion(
                 flow, flow.forward().map(CameraMotion::of).orElse(CameraMotion.Homography.IDENTITY));

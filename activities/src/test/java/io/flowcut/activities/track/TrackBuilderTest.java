@@ -324,7 +324,7 @@ class TrackBuilderTest {
     }
 
     @Test
-    void identitiesHoldAgainstTheFlowAndGoOnInTheNextStretch() {
+    void givenIdentitiesOverruleTheFlowAndContinueInTheNextWindow() {
         // The objects change places in frame 3; from frame 6 on they have other numbers.
         List<Track> tracks = track(
                 9,

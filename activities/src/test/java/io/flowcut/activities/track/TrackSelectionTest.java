@@ -99,7 +99,7 @@ class TrackSelectionTest {
     }
 
     @Test
-    void whatAnInstanceLeavesOfATrackStaysIfItLooksLikeObjects() {
+    void theRestOfATrackOutsideAnInstanceIsKeptIfItsObjectnessIsHigh() {
         Rle one = Scene.box(10, 10, 15, 30);
         Track group = track(1, 0.4, 0, 16, CAR);
         Track found = track(1, 0.7, 0, 16, one);

@@ -142,7 +142,7 @@ class TrackerTest {
 
     @ParameterizedTest
     @EnumSource
-    void twinsThatCrossAreMarkedThereAndNowhereElse(Kind kind) {
+    void identicalObjectsAreMarkedAsDoubtfulOnlyWhereTheyCross(Kind kind) {
         IntFunction<List<FrameObject>> objects = t -> {
             FrameObject front = square(100 + 3 * t, 50, 0);
             FrameObject behind = square(220 - 3 * t, 50, 0);

@@ -42,13 +42,13 @@ public final class TorchGolden {
         return tensor;
     }
 
-    /** The same in DJL. */
+    /** An array of the case in DJL. */
     public NDArray array(String array) {
         Tensor tensor = tensor(array);
         return manager.create(tensor.values(), new Shape(tensor.shape()));
     }
 
-    /** The same as something to differentiate by. */
+    /** An array of the case to differentiate by. */
     public NDArray leaf(String array) {
         NDArray leaf = array(array);
         leaf.setRequiresGradient(true);

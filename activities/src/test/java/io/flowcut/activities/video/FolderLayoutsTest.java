@@ -8,8 +8,8 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.TestData;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.input.NaturalOrder;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FootageConfig;
@@ -46,7 +46,7 @@ class FolderLayoutsTest {
             if (name.toLowerCase(Locale.ROOT).contains(".tif") && Files.notExists(folder.resolve(name))) {
                 Files.copy(TestData.golden("tiff/cells/01/t000.tif"), folder.resolve(name));
             } else if (Files.notExists(folder.resolve(name))) {
-                Pictures.write(Pictures.moving(24, 20, 0, 1, 1), folder.resolve(name));
+                TestImages.write(TestImages.moving(24, 20, 0, 1, 1), folder.resolve(name));
             }
         }
         return names;

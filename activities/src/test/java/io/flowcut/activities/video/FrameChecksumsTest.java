@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameChecksums.Match;
 import io.flowcut.activities.video.probe.ChecksumReader;
 import io.flowcut.activities.video.probe.VideoProber;
@@ -65,7 +65,7 @@ class FrameChecksumsTest {
     void aVideoThatOnlyBeginsAlikeIsAnotherOne() throws Exception {
         String before = fingerprint(TestVideo.mpeg4("mp4", 96, 80).write(folder.resolve("a.mp4"), 20));
         Path other = TestVideo.mpeg4("mp4", 96, 80)
-                .showing(frame -> Pictures.moving(96, 80, Math.min(frame, 10), 3, 1))
+                .showing(frame -> TestImages.moving(96, 80, Math.min(frame, 10), 3, 1))
                 .write(folder.resolve("b.mp4"), 30);
 
         assertThat(FrameChecksums.start(fingerprint(other))).isEqualTo(FrameChecksums.start(before));
@@ -90,7 +90,7 @@ class FrameChecksumsTest {
 
     private void writeFrame(int number, int shown) throws Exception {
         ImageIO.write(
-                Pictures.moving(96, 80, shown, 3, 1).buffered(),
+                TestImages.moving(96, 80, shown, 3, 1).buffered(),
                 "png",
                 folder.resolve(number + ".png").toFile());
     }

@@ -8,7 +8,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
@@ -48,7 +48,7 @@ class FrameFolderTest {
     @Test
     void framesAreReadAsTheyAre() {
         for (int k = 0; k < 4; k++) {
-            Pictures.write(Pictures.moving(67, 65, k, 2, 1), folder.resolve("%05d.png".formatted(10 * k)));
+            TestImages.write(TestImages.moving(67, 65, k, 2, 1), folder.resolve("%05d.png".formatted(10 * k)));
         }
         List<Integer> seen = new ArrayList<>();
         VideoInfo info = prober.probe(source(), seen::add);
@@ -61,7 +61,7 @@ class FrameFolderTest {
         try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             for (int k : new int[] {3, 0, 1, 2}) {
                 assertThat(frames.read(k).pixels())
-                        .isEqualTo(Pictures.moving(67, 65, k, 2, 1).pixels());
+                        .isEqualTo(TestImages.moving(67, 65, k, 2, 1).pixels());
             }
             assertThat(frames.name(2)).isEqualTo("00020");
         }
@@ -81,11 +81,11 @@ class FrameFolderTest {
                 palette.getRaster().setSample(x, y, 0, x);
             }
         }
-        Pictures.write(grey, folder.resolve("0.png"));
-        Pictures.write(deep, folder.resolve("1.png"));
-        Pictures.write(alpha, folder.resolve("2.png"));
-        Pictures.write(grey, folder.resolve("3.jpg"));
-        Pictures.write(palette, folder.resolve("4.png"));
+        TestImages.write(grey, folder.resolve("0.png"));
+        TestImages.write(deep, folder.resolve("1.png"));
+        TestImages.write(alpha, folder.resolve("2.png"));
+        TestImages.write(grey, folder.resolve("3.jpg"));
+        TestImages.write(palette, folder.resolve("4.png"));
         VideoInfo info = prober.probe(source());
         try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             for (int k = 0; k < 4; k++) {
@@ -99,7 +99,7 @@ class FrameFolderTest {
                 }
             }
             assertThat(frames.read(4).pixels())
-                    .isEqualTo(Pictures.read(folder.resolve("4.png")).pixels());
+                    .isEqualTo(TestImages.read(folder.resolve("4.png")).pixels());
         }
     }
 
@@ -140,7 +140,7 @@ class FrameFolderTest {
         try (FrameSource opened = VideoIndex.open(info, new LocalStorage(store))) {
             RgbImage last = opened.read(info.frames() - 1);
             assertThat(last.width()).isEqualTo(info.width());
-            RgbImage independent = Pictures.read(frames.resolve(opened.name(info.frames() - 1) + ".jpg"));
+            RgbImage independent = TestImages.read(frames.resolve(opened.name(info.frames() - 1) + ".jpg"));
             assertThat(TestVideo.difference(last, independent)).isLessThan(2);
         }
     }
@@ -157,7 +157,7 @@ class FrameFolderTest {
         Files.move(copy.resolve("2.png"), copy.resolve("3.png"));
         assertThat(prober.probe(source(copy)).digest()).isNotEqualTo(digest);
         Files.move(copy.resolve("3.png"), copy.resolve("2.png"));
-        Pictures.write(Pictures.moving(80, 64, 9, 1, 1), copy.resolve("2.png"));
+        TestImages.write(TestImages.moving(80, 64, 9, 1, 1), copy.resolve("2.png"));
         assertThat(prober.probe(source(copy)).digest()).isNotEqualTo(digest);
     }
 
@@ -171,7 +171,7 @@ class FrameFolderTest {
         try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             assertThat(frames.name(0)).isEqualTo("3");
             assertThat(frames.read(1).pixels())
-                    .isEqualTo(Pictures.moving(80, 64, 1, 1, 1).pixels());
+                    .isEqualTo(TestImages.moving(80, 64, 1, 1, 1).pixels());
         }
         VideoSource missing = new VideoSource(
                 "clip", folder.toUri().toString(), Optional.of(StoredJson.write(store, List.of("3.png", "7.png"))));
@@ -183,7 +183,7 @@ class FrameFolderTest {
         frames(3, "jpg");
         Path odd = folder.resolve("1.jpg");
         byte[] good = Files.readAllBytes(odd);
-        Pictures.write(Pictures.moving(80, 65, 0, 1, 1), odd);
+        TestImages.write(TestImages.moving(80, 65, 0, 1, 1), odd);
         badInput(() -> prober.probe(source()), "1.jpg", "80x65", "80x64");
         Files.write(odd, good);
         Files.write(folder.resolve("2.png"), good);
@@ -194,7 +194,7 @@ class FrameFolderTest {
     void aFrameThatIsCutOffAnywhereIsNeverTakenForAWholeOne() throws IOException {
         for (String ending : List.of("jpg", "png")) {
             Path one = folder.resolve("0." + ending);
-            byte[] good = Files.readAllBytes(Pictures.write(Pictures.moving(80, 64, 0, 1, 1), one));
+            byte[] good = Files.readAllBytes(TestImages.write(TestImages.moving(80, 64, 0, 1, 1), one));
             for (int length = 2; length < 0.7 * good.length; length += 37) {
                 Files.write(one, Arrays.copyOf(good, length));
                 badInput(() -> prober.probe(source()), one.getFileName().toString());
@@ -227,11 +227,11 @@ class FrameFolderTest {
 
     @Test
     void sizesOutOfRangeAreRefusedAndSmallOnesWarnedOf() {
-        Pictures.write(Pictures.moving(15, 100, 0, 1, 1), folder.resolve("s/0.png"));
+        TestImages.write(TestImages.moving(15, 100, 0, 1, 1), folder.resolve("s/0.png"));
         badInput(() -> prober.probe(source(folder.resolve("s"))), "0.png", "too small");
-        Pictures.write(Pictures.moving(16385, 16, 0, 1, 1), folder.resolve("l/0.png"));
+        TestImages.write(TestImages.moving(16385, 16, 0, 1, 1), folder.resolve("l/0.png"));
         badInput(() -> prober.probe(source(folder.resolve("l"))), "0.png", "too large");
-        Pictures.write(Pictures.moving(4096, 16, 0, 1, 1), folder.resolve("w/0.png"));
+        TestImages.write(TestImages.moving(4096, 16, 0, 1, 1), folder.resolve("w/0.png"));
         assertThat(prober.probe(source(folder.resolve("w"))).warnings())
                 .hasSize(2)
                 .anyMatch(warning -> warning.contains("one frame"))
@@ -244,7 +244,7 @@ class FrameFolderTest {
     void aFrameThatChangesOrVanishesAfterTheProbeIsRefused() throws IOException {
         frames(3, "png");
         VideoInfo info = prober.probe(source());
-        Pictures.write(Pictures.moving(80, 64, 7, 1, 1), folder.resolve("1.png"));
+        TestImages.write(TestImages.moving(80, 64, 7, 1, 1), folder.resolve("1.png"));
         Files.delete(folder.resolve("2.png"));
         try (FrameSource frames = VideoIndex.open(info, new LocalStorage(store))) {
             assertThat(frames.read(0).width()).isEqualTo(80);
@@ -272,7 +272,7 @@ class FrameFolderTest {
 
         Path frame = folder.resolve("1.png");
         FileTime time = Files.getLastModifiedTime(frame);
-        Pictures.write(Pictures.moving(80, 64, 7, 1, 1), frame);
+        TestImages.write(TestImages.moving(80, 64, 7, 1, 1), frame);
         Files.setLastModifiedTime(frame, FileTime.fromMillis(time.toMillis() + 1));
         assertThat(later.probe(source()).digest()).isNotEqualTo(first.digest());
     }
@@ -288,7 +288,7 @@ class FrameFolderTest {
 
     private void frames(int count, String ending) {
         for (int k = 0; k < count; k++) {
-            Pictures.write(Pictures.moving(80, 64, k, 1, 1), folder.resolve(k + "." + ending));
+            TestImages.write(TestImages.moving(80, 64, k, 1, 1), folder.resolve(k + "." + ending));
         }
     }
 

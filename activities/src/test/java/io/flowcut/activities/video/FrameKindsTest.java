@@ -9,7 +9,7 @@ import io.flowcut.activities.base.storage.StoredJson;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
@@ -44,10 +44,10 @@ class FrameKindsTest {
     @ValueSource(strings = {"tif", "tiff", "bmp", "webp"})
     void framesOfAllUsualKindsAreRead(String ending) throws IOException {
         for (int k = 0; k < 3; k++) {
-            Path png = Pictures.write(Pictures.moving(80, 64, k, 3, 1), folder.resolve(k + ".png"));
-            try (Mat picture = opencv_imgcodecs.imread(png.toString())) {
+            Path png = TestImages.write(TestImages.moving(80, 64, k, 3, 1), folder.resolve(k + ".png"));
+            try (Mat image = opencv_imgcodecs.imread(png.toString())) {
                 assertThat(opencv_imgcodecs.imwrite(
-                                folder.resolve(k + "." + ending).toString(), picture))
+                                folder.resolve(k + "." + ending).toString(), image))
                         .isTrue();
             }
             Files.delete(png);
@@ -55,17 +55,17 @@ class FrameKindsTest {
         VideoInfo info = probe();
         assertThat(info.frames()).isEqualTo(3);
         assertThat(info.warnings()).isEmpty();
-        assertThat(TestVideo.difference(read(info, 2), Pictures.moving(80, 64, 2, 3, 1)))
+        assertThat(TestVideo.difference(read(info, 2), TestImages.moving(80, 64, 2, 3, 1)))
                 .isLessThan(3);
     }
 
-    /** The corners that a viewer shows of a picture with the corners AB above CD. */
+    /** The corners that a viewer shows of an image with the corners AB above CD. */
     @ParameterizedTest
     @CsvSource({
         "1, ABCD", "2, BADC", "3, DCBA", "4, CDAB", "5, ACBD", "6, CADB", "7, DBCA", "8, BDAC", "9, ABCD",
     })
     void framesStandAsTheirExifOrientationSays(int number, String corners) throws IOException {
-        Path file = Pictures.write(Pictures.moving(96, 64, 0, 1, 1), folder.resolve("0.jpg"));
+        Path file = TestImages.write(TestImages.moving(96, 64, 0, 1, 1), folder.resolve("0.jpg"));
         VideoInfo plain = probe();
         List<Integer> stored = corners(read(plain, 0));
         Files.write(file, withOrientation(Files.readAllBytes(file), number));
@@ -81,7 +81,7 @@ class FrameKindsTest {
 
     @Test
     void labelsOfFramesThatWereReadAsStoredKeepTheirFrames() throws IOException {
-        Path file = Pictures.write(Pictures.moving(96, 64, 0, 1, 1), folder.resolve("0.jpg"));
+        Path file = TestImages.write(TestImages.moving(96, 64, 0, 1, 1), folder.resolve("0.jpg"));
         Files.write(file, withOrientation(Files.readAllBytes(file), 6));
         VideoInfo turned = probe();
         VideoIndex.Folder index = StoredJson.read(store, turned.index(), VideoIndex.Folder.class);
@@ -95,7 +95,7 @@ class FrameKindsTest {
     @Test
     void aSeriesTakenWithTheCameraTurnedIsReadAsStored() throws IOException {
         for (int k = 0; k < 3; k++) {
-            Path file = Pictures.write(Pictures.moving(96, 64, k, 1, 1), folder.resolve(k + ".jpg"));
+            Path file = TestImages.write(TestImages.moving(96, 64, k, 1, 1), folder.resolve(k + ".jpg"));
             Files.write(file, withOrientation(Files.readAllBytes(file), k == 2 ? 6 : 1));
         }
         VideoInfo info = probe();
@@ -114,7 +114,7 @@ class FrameKindsTest {
                     thermal.getRaster().setSample(x, y, 0, x + y == 0 ? 0 : 30000 + 2 * x + 50 * k);
                 }
             }
-            Pictures.write(thermal, folder.resolve(k + ".png"));
+            TestImages.write(thermal, folder.resolve(k + ".png"));
         }
         VideoInfo info = probe();
         for (int k = 0; k < 3; k++) {
@@ -128,26 +128,26 @@ class FrameKindsTest {
     }
 
     @Test
-    void picturesThatUseTheirSixteenBitsAreReadAsBefore() {
+    void imagesThatUseTheirSixteenBitsAreReadAsBefore() {
         BufferedImage deep = new BufferedImage(80, 64, BufferedImage.TYPE_USHORT_GRAY);
         for (int y = 0; y < 64; y++) {
             for (int x = 0; x < 80; x++) {
                 deep.getRaster().setSample(x, y, 0, 10_000 + 250 * x);
             }
         }
-        Pictures.write(deep, folder.resolve("0.png"));
+        TestImages.write(deep, folder.resolve("0.png"));
         assertThat(read(probe(), 0).pixels()[3 * 40] & 0xff).isEqualTo(20_000 >> 8);
     }
 
     @Test
-    void radiometricPicturesAreRead() throws IOException {
+    void radiometricImagesAreRead() throws IOException {
         float[] kelvin = new float[80 * 64];
         for (int i = 0; i < kelvin.length; i++) {
             kelvin[i] = 290 + (i % 80) / 8f;
         }
-        try (Mat picture = new Mat(64, 80, opencv_core.CV_32FC1)) {
-            new FloatPointer(picture.data()).put(kelvin);
-            assertThat(opencv_imgcodecs.imwrite(folder.resolve("0.tif").toString(), picture))
+        try (Mat image = new Mat(64, 80, opencv_core.CV_32FC1)) {
+            new FloatPointer(image.data()).put(kelvin);
+            assertThat(opencv_imgcodecs.imwrite(folder.resolve("0.tif").toString(), image))
                     .isTrue();
         }
         byte[] pixels = read(probe(), 0).pixels();
@@ -158,7 +158,7 @@ class FrameKindsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 10})
     void aJpegWithoutItsLastBytesIsReadWhole(int missing) throws IOException {
-        Path file = Pictures.write(Pictures.moving(320, 240, 0, 1, 1), folder.resolve("0.jpg"));
+        Path file = TestImages.write(TestImages.moving(320, 240, 0, 1, 1), folder.resolve("0.jpg"));
         RgbImage whole = read(probe(), 0);
         byte[] bytes = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(bytes, bytes.length - missing));
@@ -169,25 +169,25 @@ class FrameKindsTest {
 
     @Test
     void aPngWithoutTheMarkAtItsEndIsReadWhole() throws IOException {
-        Path file = Pictures.write(Pictures.moving(80, 64, 0, 1, 1), folder.resolve("0.png"));
+        Path file = TestImages.write(TestImages.moving(80, 64, 0, 1, 1), folder.resolve("0.png"));
         byte[] bytes = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(bytes, bytes.length - 5));
         assertThat(read(probe(), 0).pixels())
-                .isEqualTo(Pictures.moving(80, 64, 0, 1, 1).pixels());
+                .isEqualTo(TestImages.moving(80, 64, 0, 1, 1).pixels());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"jpg", "png"})
     void damagedFramesAreLeftOutAndNamed(String ending) throws IOException {
         for (int k = 0; k < 6; k++) {
-            Pictures.write(Pictures.moving(320, 240, k, 1, 1), folder.resolve(k + "." + ending));
+            TestImages.write(TestImages.moving(320, 240, k, 1, 1), folder.resolve(k + "." + ending));
         }
         byte[] good = Files.readAllBytes(folder.resolve("1." + ending));
         Files.write(folder.resolve("1." + ending), Arrays.copyOf(good, good.length / 2));
         VideoInfo info = probe();
         assertThat(info.frames()).isEqualTo(5);
         assertThat(info.warnings()).singleElement().asString().contains("1." + ending, "truncated");
-        assertThat(TestVideo.difference(read(info, 1), Pictures.moving(320, 240, 2, 1, 1)))
+        assertThat(TestVideo.difference(read(info, 1), TestImages.moving(320, 240, 2, 1, 1)))
                 .isLessThan(5);
 
         Files.write(folder.resolve("0." + ending), new byte[0]);
@@ -221,12 +221,8 @@ class FrameKindsTest {
     private static List<Integer> corners(RgbImage image) {
         int last = image.width() - 1;
         int below = image.height() - 1;
-        BufferedImage picture = image.buffered();
-        return Stream.of(
-                        picture.getRGB(0, 0),
-                        picture.getRGB(last, 0),
-                        picture.getRGB(0, below),
-                        picture.getRGB(last, below))
+        BufferedImage shown = image.buffered();
+        return Stream.of(shown.getRGB(0, 0), shown.getRGB(last, 0), shown.getRGB(0, below), shown.getRGB(last, below))
                 .toList();
     }
 

@@ -10,7 +10,7 @@ class RecentFramesTest {
     @Test
     void decodesAFrameOnceWhileItIsAmongTheLastOnes() {
         FakeVideo video = new FakeVideo(9);
-        // Three pictures of 12 bytes.
+        // Three images of 12 bytes.
         RecentFrames frames = new RecentFrames(info -> video.open(), 36);
         for (int step = 0; step < 2; step++) {
             try (FrameSource source = frames.open(video.info())) {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.base.step.Work;
 import io.flowcut.activities.base.step.WorkProgress;
 import io.flowcut.activities.base.storage.Storage;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.S3Server;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.probe.VideoProber;
@@ -49,7 +49,7 @@ class S3InputTest {
 
     private void frames(String prefix, int count) {
         for (int k = 0; k < count; k++) {
-            Pictures.write(Pictures.moving(67, 65, k, 2, 1), server.file(prefix + "/%d.png".formatted(k)));
+            TestImages.write(TestImages.moving(67, 65, k, 2, 1), server.file(prefix + "/%d.png".formatted(k)));
         }
     }
 
@@ -69,20 +69,20 @@ class S3InputTest {
             for (int k : new int[] {10, 0, 3}) {
                 assertThat(opened.name(k)).isEqualTo(Integer.toString(k));
                 assertThat(opened.read(k).pixels())
-                        .isEqualTo(Pictures.moving(67, 65, k, 2, 1).pixels());
+                        .isEqualTo(TestImages.moving(67, 65, k, 2, 1).pixels());
             }
         }
         // The same frames on a disk are the same video.
         Path local = folder.resolve("local");
         for (int k = 0; k < 11; k++) {
-            Pictures.write(Pictures.moving(67, 65, k, 2, 1), local.resolve(k + ".png"));
+            TestImages.write(TestImages.moving(67, 65, k, 2, 1), local.resolve(k + ".png"));
         }
         VideoInfo onDisk = new VideoProber(storage)
                 .probe(new VideoSource("clip", local.toUri().toString(), Optional.empty()));
         assertThat(onDisk.digest()).isEqualTo(info.digest());
 
         Storage elsewhere = new Storage(server.options(folder.resolve("store").toString(), folder.resolve("cache2")));
-        Pictures.write(Pictures.moving(67, 65, 99, 2, 1), server.file("in/clip/frames/3.png"));
+        TestImages.write(TestImages.moving(67, 65, 99, 2, 1), server.file("in/clip/frames/3.png"));
         Files.delete(server.file("in/clip/frames/4.png"));
         try (elsewhere;
                 FrameSource opened = VideoIndex.open(info, elsewhere)) {

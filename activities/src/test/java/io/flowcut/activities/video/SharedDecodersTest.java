@@ -7,7 +7,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoInfo;
@@ -42,7 +42,7 @@ class SharedDecodersTest {
 
     private void film(int keyEvery) throws Exception {
         Path file = TestVideo.mpeg4("mp4", 96, 80)
-                .showing(t -> Pictures.moving(96, 80, t / 4, 1, 0))
+                .showing(t -> TestImages.moving(96, 80, t / 4, 1, 0))
                 .keyEvery(keyEvery)
                 .write(folder.resolve("clip.mp4"), FRAMES);
         probe(file);
@@ -147,7 +147,7 @@ class SharedDecodersTest {
         probe(TestVideo.mpeg4(format, 96, 80)
                 .withBFrames()
                 .keyEvery(12)
-                .showing(t -> Pictures.moving(96, 80, t / 4, 1, 0))
+                .showing(t -> TestImages.moving(96, 80, t / 4, 1, 0))
                 .write(folder.resolve(format.equals("avi") ? "clip.avi" : "clip.ts"), FRAMES));
         for (int t = FRAMES / 2; t < FRAMES; t++) {
             try (SharedDecoders decoders = SharedDecoders.unshared();

@@ -1,7 +1,7 @@
 package io.flowcut.activities.video;
 
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.IntFunction;
@@ -10,7 +10,7 @@ import org.bytedeco.ffmpeg.global.avutil;
 import org.bytedeco.javacv.FFmpegFrameRecorder;
 import org.bytedeco.javacv.Frame;
 
-/** Writes small videos whose frame k is {@code Pictures.moving(width, height, k, 3, 1)}, unless they show something else. */
+/** Writes small videos whose frame k is {@code Images.moving(width, height, k, 3, 1)}, unless they show something else. */
 public final class TestVideo {
     private final String format;
     private final int codec;
@@ -19,7 +19,7 @@ public final class TestVideo {
     private final int height;
     private int keyEvery = 8;
     private long[] timestamps = {};
-    private IntFunction<RgbImage> pictures;
+    private IntFunction<RgbImage> images;
     private int bitrate = 2_000_000;
     private double rate = 25;
     private int bFrames = -1;
@@ -31,7 +31,7 @@ public final class TestVideo {
         this.pixelFormat = pixelFormat;
         this.width = width;
         this.height = height;
-        pictures = frame -> Pictures.moving(width, height, frame, 3, 1);
+        images = frame -> TestImages.moving(width, height, frame, 3, 1);
     }
 
     public static TestVideo h264(String format, int width, int height) {
@@ -59,7 +59,7 @@ public final class TestVideo {
         return new TestVideo("avi", avcodec.AV_CODEC_ID_ASV1, avutil.AV_PIX_FMT_YUV420P, width, height);
     }
 
-    /** An animated picture of 256 colours. */
+    /** An animated image of 256 colours. */
     public static TestVideo gif(int width, int height) {
         return new TestVideo("gif", avcodec.AV_CODEC_ID_GIF, avutil.AV_PIX_FMT_RGB8, width, height);
     }
@@ -74,9 +74,9 @@ public final class TestVideo {
         return this;
     }
 
-    /** Other pictures, by the index of the frame. */
+    /** Other images, by the index of the frame. */
     public TestVideo showing(IntFunction<RgbImage> shown) {
-        pictures = shown;
+        images = shown;
         return this;
     }
 
@@ -124,25 +124,25 @@ public final class TestVideo {
                 if (timestamps.length > 0) {
                     recorder.setTimestamp(timestamps[k]);
                 }
-                recorder.record(frame(pictures.apply(k)), avutil.AV_PIX_FMT_RGB24);
+                recorder.record(frame(images.apply(k)), avutil.AV_PIX_FMT_RGB24);
             }
             recorder.stop();
         }
         return file;
     }
 
-    private static Frame frame(RgbImage picture) {
-        Frame frame = new Frame(picture.width(), picture.height(), Frame.DEPTH_UBYTE, 3);
+    private static Frame frame(RgbImage image) {
+        Frame frame = new Frame(image.width(), image.height(), Frame.DEPTH_UBYTE, 3);
         ByteBuffer buffer = (ByteBuffer) frame.image[0];
-        for (int row = 0; row < picture.height(); row++) {
+        for (int row = 0; row < image.height(); row++) {
             buffer.position(row * frame.imageStride);
-            buffer.put(picture.pixels(), row * 3 * picture.width(), 3 * picture.width());
+            buffer.put(image.pixels(), row * 3 * image.width(), 3 * image.width());
         }
         buffer.position(0);
         return frame;
     }
 
-    /** Mean absolute difference of two pictures, in levels. */
+    /** Mean absolute difference of two images, in levels. */
     public static double difference(RgbImage a, RgbImage b) {
         double sum = 0;
         for (int i = 0; i < a.pixels().length; i++) {

@@ -11,7 +11,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.input.InputResolver;
 import io.flowcut.activities.video.input.KnownVideos;
 import io.flowcut.activities.video.input.VideoIds;
@@ -72,7 +72,7 @@ public class VideoFileTest {
         assertThat(info.warnings()).isEmpty();
         List<RgbImage> frames = sequential(info);
         for (int k = 0; k < 30; k++) {
-            RgbImage expected = Pictures.moving(info.width(), info.height(), k, 3, 1);
+            RgbImage expected = TestImages.moving(info.width(), info.height(), k, 3, 1);
             assertThat(TestVideo.difference(frames.get(k), expected))
                     .as("frame %d", k)
                     .isLessThan(20);
@@ -124,7 +124,7 @@ public class VideoFileTest {
                 TestVideo.lossless("matroska", avutil.AV_PIX_FMT_BGR0, 66, 65).write(folder.resolve("c.mkv"), 3);
         VideoInfo info = prober.probe(source(colour));
         assertThat(sequential(info).get(2).pixels())
-                .isEqualTo(Pictures.moving(66, 65, 2, 3, 1).pixels());
+                .isEqualTo(TestImages.moving(66, 65, 2, 3, 1).pixels());
 
         Path grey =
                 TestVideo.lossless("matroska", avutil.AV_PIX_FMT_GRAY8, 66, 65).write(folder.resolve("g.mkv"), 2);
@@ -136,7 +136,7 @@ public class VideoFileTest {
         Path alpha = TestVideo.lossless("matroska", avutil.AV_PIX_FMT_YUVA444P, 66, 64)
                 .write(folder.resolve("a.mkv"), 2);
         assertThat(TestVideo.difference(
-                        sequential(prober.probe(source(alpha))).get(1), Pictures.moving(66, 64, 1, 3, 1)))
+                        sequential(prober.probe(source(alpha))).get(1), TestImages.moving(66, 64, 1, 3, 1)))
                 .isLessThan(3);
     }
 
@@ -155,7 +155,7 @@ public class VideoFileTest {
         assertThat(index.seekable()).isTrue();
         List<RgbImage> frames = sequential(info);
         assertThat(frames.get(9).pixels())
-                .isEqualTo(Pictures.moving(64, 64, 9, 3, 1).pixels());
+                .isEqualTo(TestImages.moving(64, 64, 9, 3, 1).pixels());
         assertSameInOrder(info, frames, 9, 2, 3, 8, 0);
     }
 

@@ -6,7 +6,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageListener;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.video.VideoInfo;
 import io.flowcut.workflows.video.VideoSource;
@@ -27,7 +27,7 @@ class WorkingFramesTest {
             assertThat(WorkingFrames.of(info)).isSameAs(info);
             try (FrameSource frames = WorkingFrames.open(info, storage, new SharedDecoders(0, 0))) {
                 assertThat(frames.read(1).pixels())
-                        .isEqualTo(Pictures.moving(4096, 64, 1, 3, 1).pixels());
+                        .isEqualTo(TestImages.moving(4096, 64, 1, 3, 1).pixels());
             }
         }
     }
@@ -68,7 +68,7 @@ class WorkingFramesTest {
 
     private VideoInfo probe(Storage storage, int width) {
         for (int k = 0; k < 2; k++) {
-            Pictures.write(Pictures.moving(width, 64, k, 3, 1), folder.resolve("frames/" + k + ".png"));
+            TestImages.write(TestImages.moving(width, 64, k, 3, 1), folder.resolve("frames/" + k + ".png"));
         }
         return new VideoProber(storage)
                 .probe(new VideoSource("clip", folder.resolve("frames").toUri().toString(), Optional.empty()));

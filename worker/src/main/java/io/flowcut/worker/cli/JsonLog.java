@@ -35,7 +35,7 @@ final class JsonLog extends JsonEncoder {
         return line(Logging.OURS, Level.INFO, message, null);
     }
 
-    /** The same lines for the libraries that use java.util.logging, such as gRPC and OpenTelemetry. */
+    /** Formats JSON lines for the libraries that use java.util.logging, such as gRPC and OpenTelemetry. */
     static final class OfJavaLogging extends Formatter {
         @Override
         public String format(LogRecord record) {

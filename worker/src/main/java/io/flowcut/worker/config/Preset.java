@@ -22,7 +22,7 @@ public enum Preset {
     PAPER(Map.of("flow.model", "raft-large", "flow.maxSide", 854, "features.model", "dino-vits8", "crf.maxSide", 1280)),
     /** All three stages of the paper, for {@code self-train}. Its file says where each value comes from. */
     PAPER_EXPERIMENT,
-    /** The same stages with the networks that ship with FlowCut, for a CPU. */
+    /** The paper's stages with the networks that ship with FlowCut, for a CPU. */
     PAPER_CPU,
     /** The default method, whose tracks SAM 2.1 then refines. */
     BEST(Map.of("outline.model", "sam2.1-hiera-tiny"));

@@ -70,9 +70,9 @@ public final class DemoClip {
     private static final int MOST_LAYOUTS = 200;
 
     private final Options options;
-    private final Picture background;
+    private final FloatImage background;
     private final int margin;
-    private final List<Picture> textures;
+    private final List<FloatImage> textures;
     private final Layout layout;
 
     /**
@@ -150,29 +150,29 @@ public final class DemoClip {
         int height = options.height();
         Similarity camera = layout.shake().camera(t);
         Similarity toWorld = camera.inverse();
-        Picture picture = new Picture(width, height);
+        FloatImage image = new FloatImage(width, height);
         float[] colour = new float[3];
         for (int y = 0; y < height; y++) {
             for (int x = 0; x < width; x++) {
                 background.sample(toWorld.x(x, y) + margin, toWorld.y(x, y) + margin, colour);
-                System.arraycopy(colour, 0, picture.values(), 3 * (y * width + x), 3);
+                System.arraycopy(colour, 0, image.values(), 3 * (y * width + x), 3);
             }
         }
         byte[] labels = new byte[width * height];
         for (int k = 0; k < textures.size(); k++) {
-            layout.objects().get(k).draw(t, camera, textures.get(k), picture, labels, (byte) (k + 1));
+            layout.objects().get(k).draw(t, camera, textures.get(k), image, labels, (byte) (k + 1));
         }
-        return new Frame(develop(picture, t), labels);
+        return new Frame(develop(image, t), labels);
     }
 
     /** Blurs a little, adds sensor noise and rounds. */
-    private RgbImage develop(Picture picture, int t) {
-        int width = picture.width();
-        int height = picture.height();
+    private RgbImage develop(FloatImage image, int t) {
+        int width = image.width();
+        int height = image.height();
         float side = (float) StrictMath.exp(-0.5 / (LENS_BLUR * LENS_BLUR));
         float centre = 1 / (1 + 2 * side);
         side *= centre;
-        float[] source = picture.values();
+        float[] source = image.values();
         float[] across = new float[source.length];
         for (int y = 0; y < height; y++) {
             for (int x = 0; x < width; x++) {

@@ -38,7 +38,7 @@ final class MiceClip {
     private final double zoom;
     private final double width;
     private final double height;
-    private final Picture arena;
+    private final FloatImage arena;
     private final SeededRandom random;
     private final List<List<Pose>> posesByFrame = new ArrayList<>();
 
@@ -46,7 +46,7 @@ final class MiceClip {
         zoom = Math.min(options.width(), options.height()) / SHORTER_SIDE;
         width = options.width() / zoom;
         height = options.height() / zoom;
-        arena = new Picture(options.width(), options.height());
+        arena = new FloatImage(options.width(), options.height());
         random = new SeededRandom(options.seed());
         paintArena();
         List<Mouse> mice = new ArrayList<>();
@@ -61,8 +61,8 @@ final class MiceClip {
 
     /** Renders frame {@code t}, from 0. */
     DemoClip.Frame frame(int t) {
-        Picture image =
-                new Picture(arena.width(), arena.height(), arena.values().clone());
+        FloatImage image =
+                new FloatImage(arena.width(), arena.height(), arena.values().clone());
         byte[] labels = new byte[arena.width() * arena.height()];
         List<Pose> poses = posesByFrame.get(t);
         for (int k = 0; k < poses.size(); k++) {
@@ -89,7 +89,7 @@ final class MiceClip {
         }
     }
 
-    private void paintMouse(Pose pose, int label, Picture image, byte[] labels) {
+    private void paintMouse(Pose pose, int label, FloatImage image, byte[] labels) {
         float[] fur = {40 + 25 * (label % 3), 50, 45};
         double cos = StrictMath.cos(pose.heading());
         double sin = StrictMath.sin(pose.heading());

@@ -52,7 +52,7 @@ record MovingObject(
     }
 
     /** Draws the object with its painted texture; a pixel belongs to it when its centre lies inside the outline. */
-    void draw(int t, Similarity camera, Picture painted, Picture image, byte[] labels, byte label) {
+    void draw(int t, Similarity camera, FloatImage painted, FloatImage image, byte[] labels, byte label) {
         double centre = (painted.width() - 1) / 2.0;
         float[] colour = new float[3];
         Similarity placed = placed(t, camera);

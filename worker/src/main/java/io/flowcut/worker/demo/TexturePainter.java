@@ -17,8 +17,8 @@ record TexturePainter(SeededRandom random) {
     record Sketch(
             int width, int height, float[][] colours, Noise coarse, Noise fine, List<Stroke> strokes, Noise grain) {
         /** Paints it; the same image every time. */
-        Picture paint() {
-            Picture image = new Picture(width, height);
+        FloatImage paint() {
+            FloatImage image = new FloatImage(width, height);
             float[] blend = coarse.values(width, height);
             float[] detail = fine.values(width, height);
             for (int i = 0; i < width * height; i++) {
@@ -182,7 +182,7 @@ record TexturePainter(SeededRandom random) {
      */
     private record Stroke(
             double x0, double y0, double x1, double y1, double radius, boolean round, double opacity, float[] colour) {
-        void draw(Picture image) {
+        void draw(FloatImage image) {
             double reach = radius + 1;
             int left = (int) Math.max(0, Math.min(x0, x1) - reach);
             int right = (int) Math.min(image.width() - 1, Math.max(x0, x1) + reach);

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleBiFunction;
 
 /**
- * Takes tracks that people corrected into an output folder, and writes its labels anew.
+ * Takes tracks that people corrected into an output folder, and writes its labels again.
  *
  * @param config says where the artifacts lie
  * @param out output folder of a labelling, or {@code s3://bucket/prefix}

@@ -8,7 +8,7 @@ import io.flowcut.worker.output.Revision;
 import java.util.Set;
 
 /**
- * Takes videos out of an output folder, and writes its labels anew. It reads no video, so the others may have expired.
+ * Takes videos out of an output folder, and writes its labels again. It reads no video, so the others may have expired.
  *
  * @param config says where the artifacts lie
  * @param out output folder of a labelling, or {@code s3://bucket/prefix}

@@ -31,7 +31,7 @@ final class ClickTool implements AutoCloseable {
     /**
      * What a person did in one frame.
      *
-     * @param track the one that is mended; 0 for a new object
+     * @param track the one that is fixed; 0 for a new object
      * @param box two opposite corners of a box around the object, or none
      * @param chosen an earlier answer that the person chose, which the clicks refine; or empty
      * @param choice 0 for SAM's likeliest answer, then its alternatives in turn
@@ -66,7 +66,7 @@ final class ClickTool implements AutoCloseable {
         SamSessions.OnVideo sam = open(video.info());
         int seen = sam.view().at(frame);
         Optional<Rle> earlier = prompt.chosen().isEmpty()
-                ? mended(video, prompt)
+                ? fixed(video, prompt)
                 : Optional.of(find(prompt.chosen(), video.info()).mask());
         ClickTracker.Clicks clicks =
                 new ClickTracker.Clicks(seen, prompt.clicks(), prompt.box(), earlier, prompt.choice());
@@ -80,7 +80,7 @@ final class ClickTool implements AutoCloseable {
     }
 
     /** The mask that the clicks start from. A box, or a first click far from the mask, says that the track is on the wrong object. */
-    private static Optional<Rle> mended(OpenVideo video, Prompt prompt) {
+    private static Optional<Rle> fixed(OpenVideo video, Prompt prompt) {
         Optional<Click> first = prompt.clicks().stream().findFirst().filter(Click::on);
         return TrackMask.at(video.masks(prompt.track()), prompt.frame())
                 .map(TrackMask::mask)
@@ -95,7 +95,7 @@ final class ClickTool implements AutoCloseable {
     /**
      * The mask that some strokes give. It needs no SAM.
      *
-     * @param track the one that is mended; 0 for a new object
+     * @param track the one that is fixed; 0 for a new object
      */
     Rle drawn(OpenVideo video, int track, Strokes strokes) {
         int frame = video.labelled(strokes.frame());

@@ -69,7 +69,7 @@ record Edit(Action action, List<Target> targets) {
      * Saves masks that a person drew, as those of a {@link Marked} object.
      *
      * @param name the class of a new track, or empty
-     * @param first from this frame to before the end, masks are interpolated between the drawn ones and those that a mended track has at both ends
+     * @param first from this frame to before the end, masks are interpolated between the drawn ones and those that a fixed track has at both ends
      */
     record Draw(Marked.Kind purpose, List<ClickTool.Strokes> frames, String name, int first, int end)
             implements Action {
@@ -79,13 +79,13 @@ record Edit(Action action, List<Target> targets) {
                         "the drawing", "it needs a frame, and one track unless it adds an object");
             }
             int track = tracks.isEmpty() ? 0 : tracks.getFirst();
-            int mended = purpose == Marked.Kind.MEND ? track : 0;
+            int fixed = purpose == Marked.Kind.MEND ? track : 0;
             NavigableMap<Integer, Rle> masks = new TreeMap<>();
-            frames.forEach(strokes -> masks.put(strokes.frame(), clicks.drawn(video, mended, strokes)));
+            frames.forEach(strokes -> masks.put(strokes.frame(), clicks.drawn(video, fixed, strokes)));
 
             NavigableMap<Integer, Rle> keys = new TreeMap<>(masks);
             Stream.of(first, end - 1)
-                    .flatMap(frame -> TrackMask.at(video.masks(mended), frame).stream())
+                    .flatMap(frame -> TrackMask.at(video.masks(fixed), frame).stream())
                     .forEach(mask -> keys.putIfAbsent(mask.frame(), mask.mask()));
             keys.keySet().removeIf(frame -> frame < first || frame >= end);
             Map<Integer, Rle> between = StraightInterpolation.between(

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * An object that a person marked in one frame, and what is to become of its masks. People go on editing until these are there.
  *
  * @param digest of the video's content
- * @param track the one that is mended or taken from; 0 for none
+ * @param track the one that is fixed or taken from; 0 for none
  * @param marks masks by which that track is known again, since its number may change
  * @param name the class of a new track, or empty
  * @param first the first frame to propagate to
@@ -103,7 +103,7 @@ record Marked(
 
     /**
      * Refuses an edit that changes the masks of a track for which an object waits. The person made it on masks that are about to be replaced, so
-     * nobody can tell whether it is meant for the new ones: a swap may undo the very fault that the mending removes.
+     * nobody can tell whether it is meant for the new ones: a swap may undo the very fault that the fix removes.
      *
      * @throws Conflict that says what to do
      */
@@ -160,7 +160,7 @@ record Marked(
         if (target.isPresent() && kind == Kind.TAKE) {
             id = edits.takeOut(id, masks);
         } else if (target.isPresent()) {
-            edits.mend(id, masks);
+            edits.fixMasks(id, masks);
         }
         if (!name.isEmpty()) {
             edits.name(id, name);

@@ -32,7 +32,7 @@ final class Similarity extends BackgroundTask {
     private final IdleTimer idle;
     private final Publisher publisher;
 
-    /** By the look of their track. */
+    /** By the appearance of their track. */
     private final Map<String, Embedding> embeddings = new ConcurrentHashMap<>();
 
     /** The version of the labels up to which all tracks are embedded. */

@@ -95,7 +95,7 @@ public final class FlowCutWorker implements AutoCloseable {
     }
 
     /**
-     * Begins no further chunk, finishes those that were begun here, then stops polling and finishes what runs. A leg of a
+     * Begins no further chunk, finishes those that were begun here, then stops polling and finishes what runs. An interval of a
      * training ends with its next heartbeat. What has not ended in time is handed back to the service.
      *
      * @param grace how long to wait for all that

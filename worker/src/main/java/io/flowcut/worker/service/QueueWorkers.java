@@ -185,7 +185,7 @@ final class QueueWorkers extends AroundActivities {
 
     private int slots(WorkerQueue queue, WorkerConfig config) {
         if (queue == WorkerQueue.TRAINING) {
-            // A leg of a training takes the whole device, or all cores.
+            // An interval of a training takes the whole device, or all cores.
             return 1;
         }
         boolean waits = setup == Setup.ALONE_WITH_S3 && queue == WorkerQueue.CPU && config.slots() == 0;

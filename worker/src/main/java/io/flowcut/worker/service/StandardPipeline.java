@@ -30,7 +30,7 @@ import io.flowcut.activities.training.experiments.TrackingActivitiesImpl;
 import io.flowcut.activities.training.experiments.TrackingServer;
 import io.flowcut.activities.training.experiments.TrainingTracker;
 import io.flowcut.activities.training.run.DatasetReader;
-import io.flowcut.activities.training.run.LegTrainer.LegLength;
+import io.flowcut.activities.training.run.IntervalTrainer.IntervalLength;
 import io.flowcut.activities.training.run.TrainingBackend;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.Host;
@@ -118,7 +118,7 @@ public class StandardPipeline implements Pipeline {
                 new ClassActivitiesImpl(store, storage.files(), videos, encoders),
                 new DatasetActivitiesImpl(store, FrameNames.stored(store), storage.files()),
                 new AssemblyActivitiesImpl(storage),
-                new TrainingActivitiesImpl(store, backend, datasets, storage.files(), LegLength.STANDARD, tracker),
+                new TrainingActivitiesImpl(store, backend, datasets, storage.files(), IntervalLength.STANDARD, tracker),
                 new TrackingActivitiesImpl(tracker));
         Consumer<PipelineConfig> check = run -> {
             Planner planner = Planner.of(run, networks);

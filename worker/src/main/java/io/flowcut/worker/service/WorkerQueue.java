@@ -16,7 +16,7 @@ public enum WorkerQueue {
     GPU(TaskQueues.GPU),
     /** Chunks of either queue that lost their hosts too often. */
     ONDEMAND(TaskQueues.ON_DEMAND),
-    /** Legs of training, and validation and prediction of its rounds. */
+    /** Intervals of training, and validation and prediction of its rounds. */
     TRAINING(TaskQueues.TRAINING);
 
     private final String taskQueue;

@@ -25,7 +25,7 @@ class EvaluateCommandTest extends CommandTest {
     }
 
     @Test
-    void figuresAreThoseComputedByHand() throws IOException {
+    void metricsMatchValuesComputedByHand() throws IOException {
         // Object 1: IoU 2/2 and 1/2 with track 7; object 2: 0/1 with track 9 in the first frame, 1/1 in the second.
         write("gt/00000.png", 4, 1, 1, 2, 0);
         write("gt/00001.png", 4, 1, 1, 2, 0);

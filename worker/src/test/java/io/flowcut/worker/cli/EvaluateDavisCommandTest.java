@@ -38,7 +38,7 @@ class EvaluateDavisCommandTest extends CommandTest {
     }
 
     @Test
-    void figuresOfAPlainFolderAreThoseComputedByHand() throws IOException {
+    void metricsOfAPlainFolderMatchValuesComputedByHand() throws IOException {
         threeFrames("gt");
         assertThat(evaluate("gt", "--json", folder.resolve("figures.json").toString()))
                 .isZero();

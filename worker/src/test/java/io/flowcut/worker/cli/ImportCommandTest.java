@@ -61,7 +61,7 @@ class ImportCommandTest extends CommandTest {
         }
     }
 
-    /** CVAT counts tracks anew; the first is moved in frame 2, the second deleted, and one drawn. */
+    /** CVAT counts tracks again; the first is moved in frame 2, the second deleted, and one drawn. */
     private static String corrected(String xml) {
         List<String> tracks =
                 TRACK.matcher(xml).results().map(found -> found.group()).toList();

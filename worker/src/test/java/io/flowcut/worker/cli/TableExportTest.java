@@ -57,7 +57,7 @@ class TableExportTest extends CommandTest {
                         .toList());
     }
 
-    /** The same on the row 50. */
+    /** A box whose centre has these x in turn, on the row 50. */
     private static Track along(int id, int... xs) {
         return track(id, IntStream.of(xs).flatMap(x -> IntStream.of(x, 50)).toArray());
     }

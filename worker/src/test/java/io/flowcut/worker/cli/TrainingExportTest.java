@@ -9,7 +9,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.image.Plane;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.MakersPython;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.workflows.video.Box;
 import java.io.IOException;
@@ -77,8 +77,8 @@ class TrainingExportTest extends CommandTest {
             assertThat(json(vis + "/instances.json").findValues("segmentations"))
                     .containsExactlyInAnyOrderElementsOf(stored.findValues("segmentations"));
             assertThat(TestVideo.difference(
-                            Pictures.read(folder.resolve(vis + "/JPEGImages/" + video + "/00004.jpg")),
-                            Pictures.read(files("labels/frames/" + video).stream()
+                            TestImages.read(folder.resolve(vis + "/JPEGImages/" + video + "/00004.jpg")),
+                            TestImages.read(files("labels/frames/" + video).stream()
                                     .sorted()
                                     .toList()
                                     .get(4))))
@@ -117,7 +117,7 @@ class TrainingExportTest extends CommandTest {
                 .filteredOn(one -> one.get("iscrowd").asInt() == 1)
                 .singleElement()
                 .matches(one -> one.at("/segmentation/counts").asText().equals(CORNER.compressed()));
-        Plane image = Pictures.read(folder.resolve(
+        Plane image = TestImages.read(folder.resolve(
                         "coco/images/train/" + coco.at("/images/1/file_name").asText()))
                 .green();
         assertThat(image.at(96 + 1)).isCloseTo(0x72, within(4));
@@ -129,9 +129,11 @@ class TrainingExportTest extends CommandTest {
     @Test
     void framesThatWereNeverLabelledAreLeftOutOrNamedAndACopyInAnotherContainerIsOnTheSameSide() throws Exception {
         List<Path> frames = files("labels/frames/seed5-00000").stream().sorted().toList();
-        TestVideo.h264("mp4", 96, 64).showing(t -> Pictures.read(frames.get(t))).write(folder.resolve("a.mp4"), 6);
+        TestVideo.h264("mp4", 96, 64)
+                .showing(t -> TestImages.read(frames.get(t)))
+                .write(folder.resolve("a.mp4"), 6);
         TestVideo.h264("matroska", 96, 64)
-                .showing(t -> Pictures.read(frames.get(t)))
+                .showing(t -> TestImages.read(frames.get(t)))
                 .write(folder.resolve("b.mkv"), 6);
         command("label ./a.mp4 ./b.mkv --start 1f --set features.model=motion --out ./part");
         command("export ./part --format ytvis --out ./all.json");

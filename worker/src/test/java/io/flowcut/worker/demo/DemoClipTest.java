@@ -82,7 +82,7 @@ class DemoClipTest {
     void theLabelIsWhereTheTextureIs() {
         SeededRandom random = new SeededRandom(5);
         MovingObject object = MovingObject.random(random, new TexturePainter(random), SMALL, 1, 108, 60);
-        Picture black = new Picture(216, 120);
+        FloatImage black = new FloatImage(216, 120);
         byte[] labels = new byte[216 * 120];
         Similarity camera = Similarity.about(108, 60, 0.1, 1.05, 3.3, -2.2);
         object.draw(6, camera, object.sketch().paint(), black, labels, (byte) 1);

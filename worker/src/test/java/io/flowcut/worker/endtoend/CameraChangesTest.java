@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameSource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ class CameraChangesTest {
             for (int i = 0; i < rgb.length; i++) {
                 rgb[i] = (byte) scene.colour(frame, i / 3 % WIDTH, i / 3 / WIDTH)[i % 3];
             }
-            Pictures.write(new RgbImage(WIDTH, HEIGHT, rgb), clip.resolve(FrameSource.numbered(frame) + ".png"));
+            TestImages.write(new RgbImage(WIDTH, HEIGHT, rgb), clip.resolve(FrameSource.numbered(frame) + ".png"));
         }
         return label(clip, options);
     }

@@ -8,7 +8,7 @@ import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.testing.Golden;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.workflows.video.Box;
 import java.io.IOException;
@@ -37,7 +37,7 @@ class CrowdRunTest {
     Path folder;
 
     private static RgbImage davis(String kind, String file) {
-        return Pictures.read(Golden.shared().resolve("data/davis/" + kind + "/480p/" + file));
+        return TestImages.read(Golden.shared().resolve("data/davis/" + kind + "/480p/" + file));
     }
 
     /**
@@ -72,7 +72,7 @@ class CrowdRunTest {
                     }
                 }
             }
-            Pictures.write(new RgbImage(WIDTH, HEIGHT, rgb), clip.resolve(FrameSource.numbered(frame) + ".png"));
+            TestImages.write(new RgbImage(WIDTH, HEIGHT, rgb), clip.resolve(FrameSource.numbered(frame) + ".png"));
         }
         int[] last = owners;
         return IntStream.rangeClosed(1, people)
@@ -144,7 +144,7 @@ class CrowdRunTest {
                     System.arraycopy(person.pixels(), 3 * i, image.pixels(), 3 * to, 3);
                 }
             }
-            Pictures.write(image, clip.resolve(FrameSource.numbered(frame) + ".png"));
+            TestImages.write(image, clip.resolve(FrameSource.numbered(frame) + ".png"));
         }
 
         assertThat(label("fixed.camera=never"))

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.PythonModelFiles;
 import io.flowcut.activities.testing.TestData;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.TestVideo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +68,7 @@ class EveryFrameTest {
         TestData.unpackRelease("efefd03e", folder);
         Path video = folder.resolve("pause.avi");
         Random noise = new Random(0);
-        byte[] wall = Pictures.moving(320, 176, 0, 0, 0).pixels();
+        byte[] wall = TestImages.moving(320, 176, 0, 0, 0).pixels();
         TestVideo.motionJpeg("avi", 320, 176)
                 .showing(number -> {
                     byte[] pixels = new byte[wall.length];

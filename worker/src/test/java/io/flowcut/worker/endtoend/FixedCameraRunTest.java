@@ -7,7 +7,7 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameSource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,13 +47,13 @@ class FixedCameraRunTest {
     }
 
     private static RgbImage panning(int frame) {
-        return Pictures.moving(WIDTH, HEIGHT, frame, 3, 1);
+        return TestImages.moving(WIDTH, HEIGHT, frame, 3, 1);
     }
 
     private Outputs.Run label(int frames, IntFunction<RgbImage> images, String... options) throws IOException {
         Path clip = Files.createDirectories(folder.resolve("clip"));
         for (int frame = 0; frame < frames; frame++) {
-            Pictures.write(images.apply(frame), clip.resolve(FrameSource.numbered(frame) + ".png"));
+            TestImages.write(images.apply(frame), clip.resolve(FrameSource.numbered(frame) + ".png"));
         }
         return Outputs.run(Stream.concat(
                         Stream.of(

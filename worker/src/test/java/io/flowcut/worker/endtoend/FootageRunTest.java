@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.Golden;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ class FootageRunTest {
         for (int frame = 2; frame < 12; frame += 2) {
             BufferedImage image =
                     ImageIO.read(whole.resolve("%05d.png".formatted(frame)).toFile());
-            Pictures.write(image.getSubimage(16, 8, 136, 108), folder.resolve("cut/%05d.png".formatted(frame)));
+            TestImages.write(image.getSubimage(16, 8, 136, 108), folder.resolve("cut/%05d.png".formatted(frame)));
         }
 
         JsonNode cut = label(folder.resolve("cut"), "twin");
@@ -120,7 +120,7 @@ class FootageRunTest {
         "slow-motion, 240fps.mp4, 24fps.mp4, 0, 1",
         "hdr, pq.mp4, sdr.mp4, 0, 16"
     })
-    void footageAsItComesHasTheLabelsOfItsCleanTwin(String kind, String video, String twin, int top, int sharedFrames)
+    void rawFootageHasTheLabelsOfItsCleanCopy(String kind, String video, String twin, int top, int sharedFrames)
             throws IOException {
         Path cases = Golden.shared().resolve("cases").resolve(kind).toAbsolutePath();
         JsonNode found = label(cases.resolve(video), "out");

@@ -193,7 +193,7 @@ class LabelEndToEndTest {
     }
 
     @Test
-    void aPictureAloneIsLabelledWithAWarning() throws IOException, NoSuchAlgorithmException {
+    void anImageAloneIsLabelledWithAWarning() throws IOException, NoSuchAlgorithmException {
         Path frames = Outputs.clip(folder.resolve("clip"), 1);
         Outputs.Run run = Outputs.label(frames, folder.resolve("out"));
         assertThat(run.exitCode()).as(run.err()).isZero();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameSource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class NewProposerTest {
                 rgb[i] = (byte)
                         (lamp ? brightness : 100 + 40 * Math.sin(x / 4.0 + Math.sin(y / 9.0)) * Math.sin(y / 5.0));
             }
-            Pictures.write(new RgbImage(WIDTH, HEIGHT, rgb), clip.resolve(FrameSource.numbered(frame) + ".png"));
+            TestImages.write(new RgbImage(WIDTH, HEIGHT, rgb), clip.resolve(FrameSource.numbered(frame) + ".png"));
         }
         Outputs.Run run = Outputs.label(clip, folder.resolve("out"), "--set", BrightSpots.SETTING);
         assertThat(run.exitCode()).as(run.err()).isZero();

@@ -44,7 +44,7 @@ public final class Outputs {
         return run(labelArguments(input, out, more));
     }
 
-    /** The same, on disks or in S3. */
+    /** {@code label --json} with quick settings, on disks or in S3. */
     public static Run label(String input, String out, String... more) {
         return run(labelArguments(input, out, more));
     }

@@ -10,8 +10,8 @@ import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
 import io.flowcut.activities.testing.FileTree;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.TestData;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.workflows.video.Box;
@@ -54,7 +54,7 @@ class PromptsRunTest {
     void generate() throws IOException {
         clip = Files.createDirectories(folder.resolve("clip/frames"));
         Path truth = Files.createDirectories(folder.resolve("clip/masks"));
-        RgbImage ground = Pictures.moving(160, 120, 0, 0, 0);
+        RgbImage ground = TestImages.moving(160, 120, 0, 0, 0);
         for (int frame = 0; frame < FRAMES; frame++) {
             byte[] pixels = new byte[3 * 160 * 120];
             byte[] labels = new byte[160 * 120];
@@ -72,7 +72,7 @@ class PromptsRunTest {
                 }
             }
             String name = FrameSource.numbered(frame) + ".png";
-            Pictures.write(new RgbImage(160, 120, pixels), clip.resolve(name));
+            TestImages.write(new RgbImage(160, 120, pixels), clip.resolve(name));
             Files.write(truth.resolve(name), PalettePng.encode(new LabelMap(160, 120, labels)));
         }
     }

@@ -114,7 +114,7 @@ class PythonModelRunTest {
     }
 
     @Test
-    void otherCodeWeightsOrWordsDetectAnewAndNothingElseDoes() throws IOException {
+    void onlyChangedCodeWeightsOrTextPromptsRunTheDetectorAgain() throws IOException {
         assertThat(framesDetected(model, "--classes=cat")).isEqualTo(FRAMES);
         assertThat(framesDetected(model, "--classes=cat", "--set=detector.minScore=0.8", "--set=models.threads=1"))
                 .isZero();

@@ -24,13 +24,13 @@ class RepeatedFramesTest {
     @Tag("slow")
     void repeatsHaveTheMasksOfWhatTheyRepeatAndChangeNoOther() throws IOException {
         Path once = Outputs.clip(folder.resolve("clip"), 6);
-        List<Path> pictures;
+        List<Path> images;
         try (Stream<Path> files = Files.list(once)) {
-            pictures = files.sorted().toList();
+            images = files.sorted().toList();
         }
         Path repeated = Files.createDirectory(folder.resolve("repeated"));
         for (int frame = 0; frame < SHOWN.length; frame++) {
-            Files.copy(pictures.get(SHOWN[frame]), repeated.resolve("%05d.jpg".formatted(frame)));
+            Files.copy(images.get(SHOWN[frame]), repeated.resolve("%05d.jpg".formatted(frame)));
         }
         JsonNode plain = label(once, "plain");
         JsonNode labels = label(repeated, "out");

@@ -244,7 +244,7 @@ class S3LabelTest {
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void damagedInputsOfAllChunksAtWorkAreFoundAndMended() throws Exception {
+    void damagedInputsOfAllChunksAtWorkAreFoundAndFixed() throws Exception {
         Path frames = Outputs.clip(folder.resolve("clip"), FRAMES);
         upload(frames, "in/clip");
         String store = "storage.uri=" + BUCKET + "/a";
@@ -269,7 +269,7 @@ class S3LabelTest {
                     ? 0
                     : 1;
         }
-        // A chunk whose masks come out the same is written again, and so mended too.
+        // A chunk whose masks come out the same is written again, and so fixed too.
         assertThat(left).as("masks of the first run, which nobody read").isBetween(1, 3);
     }
 

@@ -9,7 +9,7 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.output.KeptScans;
 import io.flowcut.activities.testing.FileTree;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.worker.config.StorageConfig;
 import io.flowcut.worker.output.Output;
@@ -35,7 +35,7 @@ class SelectTest {
 
     /** Six seconds of a scene in which nothing moves. */
     private Path recording(String name, int scene) throws Exception {
-        RgbImage image = scene == 0 ? Pictures.night(96, 64) : Pictures.moving(96, 64, scene, 3, 1);
+        RgbImage image = scene == 0 ? TestImages.night(96, 64) : TestImages.moving(96, 64, scene, 3, 1);
         Path file = Files.createDirectories(folder.resolve("recordings")).resolve(name);
         TestVideo.h264("mp4", 96, 64).perSecond(5).showing(frame -> image).write(file, 30);
         // The store does not remember a file that has only just changed.
@@ -119,7 +119,7 @@ class SelectTest {
         Path monday = recording("monday.mp4", 1);
         BufferedImage mask = new BufferedImage(96, 64, BufferedImage.TYPE_INT_RGB);
         mask.getGraphics().fillRect(16, 0, 80, 64);
-        Pictures.write(mask, folder.resolve("lists/pen.png"));
+        TestImages.write(mask, folder.resolve("lists/pen.png"));
         Path list = Files.writeString(folder.resolve("lists/all.csv"), "path,start,region\n" + monday + ",2,pen.png\n");
         succeed(run("select", list, "--out", out(), "--clips=1", "--seconds=1", "--json"));
         Path copy = Files.copy(out().resolve("clips.csv"), folder.resolve("copy.csv"));

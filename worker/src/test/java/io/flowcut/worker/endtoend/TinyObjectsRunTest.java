@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameSource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,14 +38,14 @@ class TinyObjectsRunTest {
     @ValueSource(strings = {"--quiet", "--start 3f --region 40,20,560,320 --set instances.movingOnly=true"})
     void eachAntGetsItsTrackAndTheFloorNone(String options) throws IOException {
         Path clip = Files.createDirectories(folder.resolve("ants"));
-        byte[] floor = Pictures.moving(WIDTH, HEIGHT, 0, 0, 0).pixels();
+        byte[] floor = TestImages.moving(WIDTH, HEIGHT, 0, 0, 0).pixels();
         for (int frame = 0; frame < FRAMES; frame++) {
             byte[] dark = Rle.union(ants(frame)).decode().pixels();
             byte[] rgb = new byte[floor.length];
             for (int i = 0; i < rgb.length; i++) {
                 rgb[i] = (byte) (dark[i / 3] == 0 ? 150 + (floor[i] & 0xff) / 8 : 30);
             }
-            Pictures.write(new RgbImage(WIDTH, HEIGHT, rgb), clip.resolve(FrameSource.numbered(frame) + ".png"));
+            TestImages.write(new RgbImage(WIDTH, HEIGHT, rgb), clip.resolve(FrameSource.numbered(frame) + ".png"));
         }
 
         Outputs.Run run = Outputs.label(clip, folder.resolve("out"), options.split(" "));

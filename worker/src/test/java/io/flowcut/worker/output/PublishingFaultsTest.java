@@ -94,7 +94,7 @@ class PublishingFaultsTest {
     /** A job that is repeated as a whole has no videos left to remove, and so does not name them again. */
     private static final String REMOVAL = "\"removed the labels of [^\"]*\",? ?";
 
-    /** The same warnings as data. Their messages are compared in the list beside them. */
+    /** The warnings as data. Their messages are compared in the list beside them. */
     private static final String WARNING_DETAILS = "(?s)\"warningDetails\" ?: ?\\[( ?|.*?} ?)],\\s*";
 
     /** Most files are the same after each of hundreds of attempts. */

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flowcut.activities.base.natives.NativeLibraries;
 import io.flowcut.activities.select.ClipChooser;
 import io.flowcut.activities.select.Scans;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ class SelectionReportTest {
                         "chosen",
                         chooser.choose(1000),
                         List.of(),
-                        clip -> Optional.of(Pictures.moving(16, 16, 0, 0, 0)))
+                        clip -> Optional.of(TestImages.moving(16, 16, 0, 0, 0)))
                 .write(out);
 
         String page = out.toString(StandardCharsets.UTF_8);

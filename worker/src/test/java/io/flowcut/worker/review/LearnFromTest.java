@@ -7,8 +7,8 @@ import io.flowcut.activities.base.storage.Json;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.PalettePng;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.S3Server;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.endtoend.Outputs;
 import io.flowcut.workflows.video.Box;
@@ -63,7 +63,7 @@ class LearnFromTest {
         for (int frame = 0; frame < 2 * FRAMES; frame++) {
             byte[] pixels = scene(frame % FRAMES, frame / FRAMES * 7, 210);
             Path clip = Files.createDirectories(folder.resolve(frame < FRAMES ? "videos/a" : "videos/b"));
-            Pictures.write(
+            TestImages.write(
                     new RgbImage(WIDTH, HEIGHT, pixels), clip.resolve(FrameSource.numbered(frame % FRAMES) + ".png"));
         }
     }
@@ -162,7 +162,7 @@ class LearnFromTest {
         Path edited = Files.createDirectory(folder.resolve("edited"));
         for (int frame = 0; frame < FRAMES; frame++) {
             byte[] pixels = scene(frame, 0, frame < 6 ? 210 : 170);
-            Pictures.write(new RgbImage(WIDTH, HEIGHT, pixels), edited.resolve(FrameSource.numbered(frame) + ".png"));
+            TestImages.write(new RgbImage(WIDTH, HEIGHT, pixels), edited.resolve(FrameSource.numbered(frame) + ".png"));
         }
         Reviewed.succeed(
                 "predict", path("edited"), "--model", path("out/learned/training/model"), "--out", path("cut"));

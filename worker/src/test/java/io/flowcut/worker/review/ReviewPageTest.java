@@ -11,8 +11,8 @@ import io.flowcut.activities.base.storage.OutputNames;
 import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.TestData;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.worker.service.ProgramProcess;
 import io.flowcut.workflows.video.Box;
@@ -307,7 +307,7 @@ class ReviewPageTest {
             Rle.full(side, side)
                     .placed(10 + 5 * frame, top, 160, 96)
                     .forEachPixel(i -> Arrays.fill(pixels, 3 * i, 3 * i + 3, (byte) 40));
-            Pictures.write(new RgbImage(160, 96, pixels), clip.resolve(FrameSource.numbered(frame) + ".png"));
+            TestImages.write(new RgbImage(160, 96, pixels), clip.resolve(FrameSource.numbered(frame) + ".png"));
         }
     }
 
@@ -696,7 +696,7 @@ window.fetch = async (url, options) => {
     }
 
     @Test
-    void aNegativeClickOnALaterFrameMendsAMaskOfTwoFromThereOn() throws Exception {
+    void aNegativeClickOnALaterFrameFixesAMaskOfTwoFromThereOn() throws Exception {
         Rle square = mask(1, 4);
         Rle atTheEnd = mask(2, 5);
         Rle both = mask(1, 3).or(mask(2, 3));

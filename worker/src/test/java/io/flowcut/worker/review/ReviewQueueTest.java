@@ -87,7 +87,7 @@ class ReviewQueueTest {
     }
 
     @Test
-    void aTrackThatIsBeingMendedCanBeNamedButKeepsItsMasksUntilThatIsDone() throws Exception {
+    void aTrackThatIsBeingFixedCanBeNamedButKeepsItsMasksUntilThatIsDone() throws Exception {
         Map<Integer, Rle> other = masks(2);
         Reviewed.leaveInQueue(out, "a", Marked.Kind.MEND, 1, 0, 6, in(0, 6, CORNER));
         try (Reviewed review = serve()) {
@@ -129,7 +129,7 @@ class ReviewQueueTest {
     }
 
     @Test
-    void aSecondMendingFindsItsTrackAfterTheFirstHasReplacedAllItsMasks() throws Exception {
+    void aSecondFixFindsItsTrackAfterTheFirstHasReplacedAllItsMasks() throws Exception {
         Reviewed.leaveInQueue(out, "a", Marked.Kind.MEND, 1, 0, 6, in(0, 6, CORNER));
         Reviewed.leaveInQueue(out, "b", Marked.Kind.MEND, 1, 4, 6, in(4, 6, OTHER_CORNER));
         try (Reviewed review = serve()) {

@@ -98,7 +98,7 @@ class RealServiceTest {
         List<String> manifest = new ArrayList<>();
         for (int i = 0; i < CLIPS; i++) {
             Path frames = clips.resolve(String.format(Locale.ROOT, "clip-%04d", i));
-            // Ten clips that differ are enough; the others are the same pictures under another name.
+            // Ten clips that differ are enough; the others are the same images under another name.
             if (i < 10) {
                 clip(frames, i + 1);
             } else {

@@ -11,7 +11,7 @@ import io.flowcut.activities.models.store.ModelCache;
 import io.flowcut.activities.select.StoredScans;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.training.sampling.CollectionSample;
 import io.flowcut.activities.training.sampling.CollectionSample.Nearest;
 import io.flowcut.activities.training.sampling.CollectionSample.Part;
@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class SampleChooserTest {
-    private static final RgbImage DAY = Pictures.moving(64, 64, 0, 0, 0);
-    private static final RgbImage NIGHT = Pictures.night(64, 64);
+    private static final RgbImage DAY = TestImages.moving(64, 64, 0, 0, 0);
+    private static final RgbImage NIGHT = TestImages.night(64, 64);
 
     @TempDir
     Path folder;

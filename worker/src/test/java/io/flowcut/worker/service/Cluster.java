@@ -135,7 +135,7 @@ final class Cluster implements AutoCloseable {
         return all;
     }
 
-    /** The same settings for a request. */
+    /** Quick settings for a request. */
     static Map<String, Object> quickSettings() {
         return QUICK.stream()
                 .map(setting -> setting.split("="))
@@ -218,7 +218,7 @@ final class Cluster implements AutoCloseable {
         return worker.await("worker ready");
     }
 
-    /** The same for the queue {@code cpu}, behind a command such as {@code setpriv}, and with variables of its own. */
+    /** Starts a worker for the queue {@code cpu}, behind a command such as {@code setpriv}, and with variables of its own. */
     ProgramProcess worker(List<String> prefix, Map<String, String> variables) throws InterruptedException {
         Map<String, String> own = environmentOfNextWorker();
         own.putAll(variables);
@@ -228,7 +228,7 @@ final class Cluster implements AutoCloseable {
         return worker.await("worker ready");
     }
 
-    /** The same on a thread, which saves the start of a process. It is for tests that neither signal the worker nor read its log. */
+    /** Starts a worker on a thread, which saves the start of a process. It is for tests that neither signal the worker nor read its log. */
     void workerInThisProcess(String... more) throws InterruptedException {
         List<String> arguments = new ArrayList<>(List.of("worker", "--set", "worker.slots=1"));
         arguments.addAll(List.of(more));

@@ -81,7 +81,7 @@ class FaultTest {
         videos = Files.createDirectories(shared.resolve("videos"));
         for (int i = 0; i < VIDEOS; i++) {
             DemoClipFolder clip = new DemoClipFolder(shared.resolve("made-" + i));
-            // Pictures are looked at with a fixed number of tokens along their longer side, so low ones take less time.
+            // Images are looked at with a fixed number of tokens along their longer side, so low ones take less time.
             clip.write(new DemoClip(new DemoClip.Options(i + 1, FRAMES, 2, 176, 64)));
             Files.move(clip.frames(), videos.resolve("video-" + i));
         }

@@ -273,7 +273,7 @@ class JobsTest {
     }
 
     @Test
-    void oneCorruptVideoAmongTwentyIsReportedAndCanBeMended() throws Exception {
+    void oneCorruptVideoAmongTwentyIsReportedAndCanBeFixed() throws Exception {
         Path videos = videos(19, 2);
         Path corrupt = Files.createFile(videos.resolve("corrupt.mp4"));
         try (Cluster cluster = new Cluster(server, folder)) {

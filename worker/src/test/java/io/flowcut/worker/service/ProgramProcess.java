@@ -31,13 +31,13 @@ public final class ProgramProcess implements AutoCloseable {
         return start("io.flowcut.worker.FlowCut", logs, name, environment, arguments);
     }
 
-    /** The same with another main class. */
+    /** Starts another main class in a process of its own. */
     static ProgramProcess start(
             String main, Path logs, String name, Map<String, String> environment, List<String> arguments) {
         return start(JavaCommand.of(main, arguments), logs, name, environment);
     }
 
-    /** The same behind a command such as {@code setpriv}. */
+    /** Starts the program behind a command such as {@code setpriv}. */
     static ProgramProcess startBehind(
             List<String> prefix, Path logs, String name, Map<String, String> environment, List<String> arguments) {
         List<String> command = new ArrayList<>(prefix);

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.S3Server;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.mlflow.RealMlflow;
 import io.flowcut.mlflow.Tracking;
@@ -52,7 +52,7 @@ class SelectionOnServiceTest {
                     .with("AWS_ACCESS_KEY_ID", S3Server.ACCESS_KEY)
                     .with("AWS_SECRET_ACCESS_KEY", S3Server.SECRET);
             Files.createDirectories(s3.file("recordings"));
-            RgbImage scene = Pictures.moving(48, 48, 0, 0, 0);
+            RgbImage scene = TestImages.moving(48, 48, 0, 0, 0);
             // Four parts, and few samples.
             TestVideo.mpeg4("mp4", 48, 48)
                     .perSecond(500)

@@ -59,15 +59,15 @@ class TrainingOnServiceTest {
         return all;
     }
 
-    private static Optional<PendingActivityInfo> leg(WorkflowClient client, String id) {
+    private static Optional<PendingActivityInfo> interval(WorkflowClient client, String id) {
         return client.newUntypedWorkflowStub(id).describe().getRawDescription().getPendingActivitiesList().stream()
                 .filter(activity -> activity.getActivityType().getName().equals("TrainLeg"))
                 .findFirst();
     }
 
-    /** The worker that has the leg, by its identity: the id of its process and the name of its host. */
+    /** The worker that has the interval, by its identity: the id of its process and the name of its host. */
     private static ProgramProcess atWork(Cluster cluster, WorkflowClient client, String id) {
-        String identity = leg(client, id).orElseThrow().getLastWorkerIdentity();
+        String identity = interval(client, id).orElseThrow().getLastWorkerIdentity();
         return cluster.workers().stream()
                 .filter(worker -> identity.startsWith(worker.pid() + "@"))
                 .findFirst()
@@ -135,7 +135,7 @@ class TrainingOnServiceTest {
             ProgramProcess notified = atWork(cluster, client, id);
             assertThat(notified.terminate(15)).as(notified::err).isZero();
             assertThat(notified.err())
-                    .as("the leg has ended by itself, with its checkpoint")
+                    .as("the interval has ended by itself, with its checkpoint")
                     .doesNotContain("handed back");
 
             faults.order(Site.TRAINING, Fault.PASSING, Fault.OUT_OF_MEMORY, Fault.STICKY, Fault.HANG);

@@ -413,7 +413,7 @@ class UnattendedJobsTest {
                 .isTrue();
     }
 
-    /** Adds a video, which makes another job, or gives one other content, which makes the same job start anew. */
+    /** Adds a video, which makes another job, or gives one other content, which makes the same job start again. */
     private void changeInputs(Output output, Path pool, Random random) throws Exception {
         int number = random.nextInt(3);
         String name = "video-" + number;

@@ -125,7 +125,7 @@ public record NetworkConfig(
         return onDinov2() && !head.isEmpty();
     }
 
-    /** The same network for images of another size. */
+    /** This network for images of another size. */
     public NetworkConfig sized(int newHeight, int newWidth) {
         return Settings.with(this, Map.of("height", newHeight, "width", newWidth));
     }

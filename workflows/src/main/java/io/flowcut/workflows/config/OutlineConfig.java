@@ -26,14 +26,14 @@ public record OutlineConfig(
     public static final OutlineConfig DEFAULT = new OutlineConfig(CRF, /* fullQuality= */ false);
 
     /** Frames through which a network follows objects at a time; memory grows with them, and what a lost host costs. */
-    private static final int LONGEST_STRETCH = 128;
+    private static final int LONGEST_WINDOW = 128;
 
-    /** How a video is cut for its outlines: into its chunks, or for a network into stretches of equal length. */
-    public ChunkConfig stretches(ChunkConfig chunk, int videoFrames) {
+    /** How a video is cut for its outlines: into its chunks, or for a network into windows of equal length. */
+    public ChunkConfig windows(ChunkConfig chunk, int videoFrames) {
         if (!byNetwork()) {
             return chunk;
         }
-        int count = (videoFrames + LONGEST_STRETCH - 1) / LONGEST_STRETCH;
+        int count = (videoFrames + LONGEST_WINDOW - 1) / LONGEST_WINDOW;
         return new ChunkConfig(
                 (videoFrames + count - 1) / count,
                 chunk.parallelism(),

@@ -154,7 +154,7 @@ public record RequestedMethod(PipelineConfig config) {
 
     /** How a video is divided for the step that makes its masks. */
     public ChunkConfig windows(int frames) {
-        return samTracks() ? config.outline().stretches(config.chunk(), frames) : config.chunk();
+        return samTracks() ? config.outline().windows(config.chunk(), frames) : config.chunk();
     }
 
     /**

@@ -39,7 +39,7 @@ public record DatasetRequest(
         }
     }
 
-    /** The same request under another name, or for another folder. */
+    /** This request under another name, or for another folder. */
     public DatasetRequest to(String otherName, String otherOutput) {
         return new DatasetRequest(
                 otherName,
@@ -54,7 +54,7 @@ public record DatasetRequest(
                 leftOut);
     }
 
-    /** The same request for other videos or settings. */
+    /** This request for other videos or settings. */
     public DatasetRequest of(ArtifactRef otherManifest, int count, PipelineConfig settings) {
         return new DatasetRequest(
                 name,
@@ -69,7 +69,7 @@ public record DatasetRequest(
                 leftOut);
     }
 
-    /** The same request without what earlier runs have done. */
+    /** This request without what earlier runs have done. */
     public DatasetRequest fromTheStart() {
         return new DatasetRequest(
                 name,

@@ -44,7 +44,7 @@ public record DatasetResult(
         return with(outcomes, digest, all, classes);
     }
 
-    /** The same counts for labels that were written anew. */
+    /** These counts for labels that were written again. */
     public DatasetResult with(ArtifactRef all, String labels, List<StepStats> steps, Optional<ClassCounts> named) {
         return new DatasetResult(
                 all, labels, videos, failedVideos, frames, masks, tracks, segments, failures, steps, warnings, named);

@@ -4,7 +4,7 @@ import io.temporal.failure.ApplicationFailure;
 import java.util.Arrays;
 import java.util.List;
 
-/** Every kind of failure that FlowCut distinguishes. Here alone it is decided which of them a retry can mend. */
+/** Every kind of failure that FlowCut distinguishes. Here alone it is decided which of them a retry can fix. */
 public enum ErrorType {
     /** The input is corrupt, has no frames or has frames of unequal size. */
     BAD_INPUT("BadInput", false),
@@ -51,7 +51,7 @@ public enum ErrorType {
         return retryable;
     }
 
-    /** The type names that no retry can mend, for the retry options of activities. */
+    /** The type names that no retry can fix, for the retry options of activities. */
     public static List<String> nonRetryableTypeNames() {
         return Arrays.stream(values())
                 .filter(type -> !type.retryable)

@@ -66,7 +66,7 @@ public final class AssembleDatasetImpl extends StagedWorkflow implements Request
         try {
             return assemble(opened);
         } catch (ActivityFailure e) {
-            if (Restarts.mend(e)) {
+            if (Restarts.canFix(e)) {
                 Restarts.beginAgain(e, request);
             }
             throw e;

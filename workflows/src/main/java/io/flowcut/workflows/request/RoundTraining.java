@@ -14,8 +14,8 @@ import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.TrainedModel;
 import io.flowcut.workflows.training.TrainingActivities;
-import io.flowcut.workflows.training.TrainingActivities.LegRequest;
-import io.flowcut.workflows.training.TrainingActivities.LegResult;
+import io.flowcut.workflows.training.TrainingActivities.IntervalRequest;
+import io.flowcut.workflows.training.TrainingActivities.IntervalResult;
 import io.flowcut.workflows.training.TrainingActivities.ValidationRequest;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.TrainingRequest;
@@ -32,12 +32,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
-/** The steps of one round: legs of training, validations between them, and what to do when the loss is not finite. */
+/** The steps of one round: intervals of training, validations between them, and what to do when the loss is not finite. */
 final class RoundTraining {
     /** How often the rate is halved before the round fails. */
     static final int MOST_SETBACKS = 2;
 
-    /** Leg and validation, and what comes after the round. */
+    /** Interval and validation, and what comes after the round. */
     private static final int EVENTS = 10 * HistoryBudget.EVENTS_PER_ACTIVITY;
 
     private static final Logger LOG = Workflow.getLogger(RoundTraining.class);
@@ -48,7 +48,7 @@ final class RoundTraining {
     private final TrainingLoopConfig loop;
     private final Supplier<TrainingRequest> soFar;
     private RoundState state;
-    private Optional<CancellationScope> leg = Optional.empty();
+    private Optional<CancellationScope> interval = Optional.empty();
 
     /** @param soFar gives the request that a user's trainer is run with */
     RoundTraining(
@@ -78,21 +78,21 @@ final class RoundTraining {
         state = stored;
     }
 
-    /** Ends the leg at work, which keeps a checkpoint; called when the workflow is paused. */
+    /** Ends the interval at work, which keeps a checkpoint; called when the workflow is paused. */
     void interrupt() {
-        leg.ifPresent(CancellationScope::cancel);
+        interval.ifPresent(CancellationScope::cancel);
     }
 
     /** Trains; returns whether the round is done. It is not when the history of this run of the workflow grows long. */
-    boolean run(Runnable legDone) {
+    boolean run(Runnable intervalDone) {
         while (!done()) {
             if (!HistoryBudget.allows(EVENTS)) {
                 return false;
             }
             workflow.enter("train");
-            runLeg().ifPresent(result -> {
+            runInterval().ifPresent(result -> {
                 state = result.state();
-                legDone.run();
+                intervalDone.run();
                 if (result.trouble().isPresent()) {
                     setBack(result.trouble().get());
                 } else {
@@ -143,21 +143,21 @@ final class RoundTraining {
         long interval = data.validationSegments() > 0 ? loop.validationSteps() : 0;
         boolean due = state.step() >= loop.steps() || (interval > 0 && state.step() % interval == 0);
         if (state.step() > 0 && due && !isJudged()) {
-            // A leg of no steps exports the model of a checkpoint that was kept before it could be judged.
+            // An interval of no steps exports the model of a checkpoint that was kept before it could be judged.
             return state.step();
         }
         return interval == 0 ? loop.steps() : Math.min((state.step() / interval + 1) * interval, loop.steps());
     }
 
-    /** A leg in a scope of its own; empty when it was cancelled before it did anything, for a pause. */
-    private Optional<LegResult> runLeg() {
-        Supplier<Promise<LegResult>> start = config.trainer().named() ? trainerStart() : this::startSteps;
-        List<Promise<LegResult>> started = new ArrayList<>();
+    /** An interval in a scope of its own; empty when it was cancelled before it did anything, for a pause. */
+    private Optional<IntervalResult> runInterval() {
+        Supplier<Promise<IntervalResult>> start = config.trainer().named() ? trainerStart() : this::startSteps;
+        List<Promise<IntervalResult>> started = new ArrayList<>();
         CancellationScope scope = Workflow.newCancellationScope(() -> started.add(start.get()));
-        leg = Optional.of(scope);
+        interval = Optional.of(scope);
         try {
             scope.run();
-            LegResult result = started.get(0).get();
+            IntervalResult result = started.get(0).get();
             CancellationScope.throwCanceled();
             return Optional.of(result);
         } catch (ActivityFailure | CanceledFailure e) {
@@ -167,18 +167,18 @@ final class RoundTraining {
             }
             throw e;
         } finally {
-            leg = Optional.empty();
+            interval = Optional.empty();
         }
     }
 
-    private Promise<LegResult> startSteps() {
-        LegRequest request = new LegRequest(data, config, state, nextStop());
+    private Promise<IntervalResult> startSteps() {
+        IntervalRequest request = new IntervalRequest(data, config, state, nextStop());
         String summary = "Train round " + state.round() + " from step " + state.step() + " towards " + request.until();
-        return Async.function(TrainModelImpl.TRAINER.to(summary)::trainLeg, request);
+        return Async.function(TrainModelImpl.TRAINER.to(summary)::trainInterval, request);
     }
 
     /** A user's trainer is one activity, however long it takes, since starting its process again would cost time. */
-    private Supplier<Promise<LegResult>> trainerStart() {
+    private Supplier<Promise<IntervalResult>> trainerStart() {
         TrainingRequest request = soFar.get();
         workflow.awaitRunning();
         TrainingActivities trainer = ActivityStubs.on(

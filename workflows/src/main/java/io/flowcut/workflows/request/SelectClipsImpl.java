@@ -77,7 +77,7 @@ public final class SelectClipsImpl extends StagedWorkflow implements RequestWork
 
     /** The scan of a self-training fails instead, since that job begins again as a whole. */
     private void beginAgainIfLost(TemporalFailure failure, Object request, OpenedSelection opened) {
-        if (opened.choice().isPresent() && Restarts.mend(failure)) {
+        if (opened.choice().isPresent() && Restarts.canFix(failure)) {
             awaitRunning();
             Restarts.beginAgain(failure, request);
         }

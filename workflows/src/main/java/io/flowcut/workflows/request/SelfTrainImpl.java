@@ -51,7 +51,7 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
     private static final Logger LOG = Workflow.getLogger(SelfTrainImpl.class);
     private static final int STAGES = SelfTrainStage.values().length;
 
-    /** Long enough for a node to start, or for a busy worker to end a leg of another training. */
+    /** Long enough for a node to start, or for a busy worker to end an interval of another training. */
     private static final Duration WAIT_FOR_TRAINER = Duration.ofMinutes(15);
 
     private final ActivityStubs<SelfTrainActivities> activities =
@@ -69,7 +69,7 @@ public final class SelfTrainImpl extends StagedWorkflow implements RequestWorkfl
             begin(Optional.of(stages.name()), stages.labels().request().searchAttributes());
             try {
                 return complete(() -> run(request, stages), failure -> {
-                    if (Restarts.mend(failure)) {
+                    if (Restarts.canFix(failure)) {
                         awaitRunning();
                         Restarts.beginAgain(failure, request);
                     }

@@ -77,7 +77,7 @@ public final class TrainModelImpl extends StagedWorkflow implements RequestWorkf
             begin(Optional.of(request.name()), request.searchAttributes());
             begun = Optional.of(request);
             return complete(() -> train(asked, request), failure -> {
-                if (Restarts.mend(failure)) {
+                if (Restarts.canFix(failure)) {
                     awaitRunning();
                     Restarts.beginAgain(failure, asked, request.fromTheStart());
                 }

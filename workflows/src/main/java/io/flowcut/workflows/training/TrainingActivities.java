@@ -6,6 +6,7 @@ import io.flowcut.workflows.config.NetworkConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.upgrade.Added;
 import io.temporal.activity.ActivityInterface;
+import io.temporal.activity.ActivityMethod;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,28 +42,28 @@ public interface TrainingActivities {
      * Steps to take.
      *
      * @param from what came before
-     * @param until step after which the leg ends at the latest
+     * @param until step after which the interval ends at the latest
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record LegRequest(TrainingData data, TrainingConfig config, RoundState from, long until) {}
+    record IntervalRequest(TrainingData data, TrainingConfig config, RoundState from, long until) {}
 
     /**
      * Steps that were taken.
      *
      * @param state what is kept; less than was done when the loss was not finite
-     * @param model the model after the step that the leg was asked to end with; empty when it ended before
+     * @param model the model after the step that the interval was asked to end with; empty when it ended before
      * @param trouble what was not finite, where something was
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record LegResult(RoundState state, Optional<ArtifactRef> model, Optional<String> trouble) {}
+    record IntervalResult(RoundState state, Optional<ArtifactRef> model, Optional<String> trouble) {}
 
     /**
-     * Details of the heartbeats of {@link #trainLeg}.
+     * Details of the heartbeats of {@link #trainInterval}.
      *
      * @param report the last finished step with its losses
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record LegHeartbeat(long step, Optional<ArtifactRef> checkpoint, Optional<StepReport> report) {}
+    record IntervalHeartbeat(long step, Optional<ArtifactRef> checkpoint, Optional<StepReport> report) {}
 
     @JsonIgnoreProperties(ignoreUnknown = true)
     record ValidationRequest(TrainingData data, TrainingConfig config, ArtifactRef model, long step) {}
@@ -101,15 +102,16 @@ public interface TrainingActivities {
      * Takes steps, and keeps a checkpoint every {@code training.checkpointSteps} and at the end. Ends before {@code until}
      * after some minutes, and when it is cancelled; then as well with what it has.
      */
-    LegResult trainLeg(LegRequest request);
+    @ActivityMethod(name = "TrainLeg") // The histories of running jobs have this name.
+    IntervalResult trainInterval(IntervalRequest request);
 
     /**
-     * Runs a user's trainer from its last checkpoint to its end, and keeps MLflow up to date meanwhile. Its heartbeats are those of {@link #trainLeg}.
+     * Runs a user's trainer from its last checkpoint to its end, and keeps MLflow up to date meanwhile. Its heartbeats are those of {@link #trainInterval}.
      * When it is cancelled, it returns the state that is stored, without a model.
      *
      * @param request {@link TrainingRequest#resumeFrom} names the round
      */
-    LegResult runTrainer(TrainingRequest request);
+    IntervalResult runTrainer(TrainingRequest request);
 
     /** Metrics of a model; those of one that was judged before come from the store. */
     Validation validateModel(ValidationRequest request);

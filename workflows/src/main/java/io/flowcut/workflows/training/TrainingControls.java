@@ -9,7 +9,7 @@ public interface TrainingControls {
     @QueryMethod
     Progress progress();
 
-    /** Progress with losses and metrics, as of the last leg; live ones stand in the heartbeat of the activity. */
+    /** Progress with losses and metrics, as of the last interval; live ones stand in the heartbeat of the activity. */
     @QueryMethod
     TrainingProgress training();
 

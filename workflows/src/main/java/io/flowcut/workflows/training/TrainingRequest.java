@@ -44,7 +44,7 @@ public record TrainingRequest(
         return new TrainingRequest(name, dataset, output, once, registerAs, searchAttributes, resumeFrom, contest);
     }
 
-    /** The same request without what earlier runs have done; the store has its checkpoints. */
+    /** This request without what earlier runs have done; the store has its checkpoints. */
     public TrainingRequest fromTheStart() {
         return new TrainingRequest(
                 name, dataset, output, config, registerAs, searchAttributes, Optional.empty(), contest);

@@ -1,5 +1,5 @@
 /**
- * The workflow that trains a model, in rounds of self-training. Each round advances in legs, with validation between
+ * The workflow that trains a model, in rounds of self-training. Each round advances in intervals, with validation between
  * them.
  */
 package io.flowcut.workflows.training;

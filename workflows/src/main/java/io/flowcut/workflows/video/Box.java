@@ -56,7 +56,7 @@ public record Box(
         return new Box(left + x, top + y, width, height);
     }
 
-    /** The same part of an image whose sides are longer by these factors. */
+    /** This box in an image whose sides are longer by these factors. */
     public Box scaled(double across, double down) {
         int x = (int) Math.round(left * across);
         int y = (int) Math.round(top * down);

@@ -24,7 +24,7 @@ public interface ChunkActivities {
     @ActivityMethod(name = "EstimateFlow")
     FlowDone estimateFlowAndObjectness(ChunkRequest chunk);
 
-    /** Features of the picture and the flow, for each token of a frame. */
+    /** Features of the image and the flow, for each token of a frame. */
     StepStats extractFeatures(ChunkRequest chunk);
 
     /** Token masks by normalised cuts. */

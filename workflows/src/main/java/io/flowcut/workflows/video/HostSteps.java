@@ -42,7 +42,7 @@ final class HostSteps {
 
     /**
      * How long a step waits for a host that has a slot for every one: longer, and the host is gone. A busy host begins the
-     * step, which then waits for its processors.
+     * step, which then waits for its cores.
      */
     private static final Duration HOST_GONE = Duration.ofSeconds(15);
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 
 /**
  * A model that the output of a step was computed with. The device is left out: an output of a GPU serves a step on a
- * processor, and the other way round.
+ * CPU, and the other way round.
  *
  * @param name name in its card
  * @param sha256 digest of the model file, 64 hexadecimal digits

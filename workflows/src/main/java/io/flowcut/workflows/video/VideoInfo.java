@@ -89,7 +89,7 @@ public record VideoInfo(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Distinct(String digest, int frames, ArtifactRef index) {}
 
-    /** The same video at the place where it lies now. */
+    /** This video at the place where it is stored now. */
     public VideoInfo at(String uri) {
         return from(new VideoSource(source.videoId(), uri, source.frameList(), source.choice(), source.prompts())
                 .with(source.membership()));

@@ -80,7 +80,7 @@ public record VideoResult(
         return with(info.at(uri));
     }
 
-    /** The same labels for another description of the same frames. */
+    /** This result with another description of its frames. */
     public VideoResult with(VideoInfo video) {
         return new VideoResult(
                 video,
@@ -98,7 +98,7 @@ public record VideoResult(
                 detections);
     }
 
-    /** The same video with other tracks, and the segments that these make. */
+    /** This result with other tracks, and the segments that these make. */
     public VideoResult with(
             ArtifactRef newTracks, ArtifactRef pairs, int masks, int count, int pairCount, Optional<Naming> named) {
         return new VideoResult(

@@ -97,7 +97,7 @@ public record VideoSource(
         return !settings().restricts() && !listOnly;
     }
 
-    /** The same video with other settings, which name no other mask images. */
+    /** This video with other settings, which name no other mask images. */
     public VideoSource with(FootageConfig settings) {
         return with(settings, choice.orElse(Choice.DEFAULT).stack(), readsAsEarlier());
     }
@@ -106,7 +106,7 @@ public record VideoSource(
         return with(settings(), /* stack= */ true, readsAsEarlier());
     }
 
-    /** The same video, {@linkplain Choice#earlier read as earlier releases did}. */
+    /** This video, {@linkplain Choice#earlier read as earlier releases did}. */
     public VideoSource asEarlier() {
         return with(settings(), choice.orElse(Choice.DEFAULT).stack(), /* earlier= */ true);
     }

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 
 /** The life of a video's workflow: how it reports its end, gives way and begins again. {@link VideoLabelling} does the work. */
 public final class VideoWorkflowImpl extends StagedWorkflow implements VideoWorkflow {
-    /** How often a video begins again because stored objects were lost; more of that is a store to be mended. */
+    /** How often a video begins again because stored objects were lost; more of that is a store to be fixed. */
     private static final int MOST_RESTARTS = 10;
 
     private static final Logger LOG = Workflow.getLogger(VideoWorkflowImpl.class);

@@ -57,7 +57,7 @@ class SchemasTest {
             }
         }
 
-        String remedy = "write them anew: ./mvnw -pl workflows test -Dtest=SchemasTest -Dflowcut.record=true";
+        String remedy = "write them again: ./mvnw -pl workflows test -Dtest=SchemasTest -Dflowcut.record=true";
         try (Stream<Path> files = Files.list(FOLDER)) {
             assertThat(files).as(remedy).containsExactlyInAnyOrderElementsOf(schemas.keySet());
         }

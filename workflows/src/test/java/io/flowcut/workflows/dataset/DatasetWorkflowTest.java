@@ -270,13 +270,13 @@ class DatasetWorkflowTest {
     void runsFailedVideosOnceMore(TestWorkflowEnvironment environment) {
         LabellingWorkers workers = LabellingWorkers.start(environment, steps);
         LabellingJob workflow = workers.job(ID);
-        AtomicBoolean mended = new AtomicBoolean();
+        AtomicBoolean fixed = new AtomicBoolean();
         steps.behave(call -> {
             corrupt(call, "v1");
-            if (!mended.get()) {
+            if (!fixed.get()) {
                 corrupt(call, "v4");
             }
-            if (call.toString().equals("exportMasks v6 0") && !mended.getAndSet(true)) {
+            if (call.toString().equals("exportMasks v6 0") && !fixed.getAndSet(true)) {
                 workflow.retryFailed();
             }
         });

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class ErrorTypeTest {
     @Test
-    void onlyWhatAnotherAttemptCannotMendIsFinal() {
+    void onlyWhatAnotherAttemptCannotFixIsFinal() {
         assertThat(ErrorType.nonRetryableTypeNames())
                 .containsExactly(
                         "BadInput", "MissingModel", "BadModel", "Config", "NativeLibrary", "LostArtifact", "Diverged");

@@ -169,7 +169,7 @@ public final class LabellingWorkers {
                 FixedConfig.DEFAULT);
     }
 
-    /** The same, with a network that describes tokens. */
+    /** Settings with a network that describes tokens. */
     public static PipelineConfig withNetwork(PipelineConfig c) {
         FeaturesConfig features = new FeaturesConfig("dino", c.features().size(), /* flowImage= */ false);
         return new PipelineConfig(
@@ -190,7 +190,7 @@ public final class LabellingWorkers {
                 FixedConfig.DEFAULT);
     }
 
-    /** The same, with a trained model. */
+    /** Settings with a trained model. */
     public static PipelineConfig predicting(PipelineConfig c) {
         PredictionConfig model = new PredictionConfig("/models/m", 1, 0.3, 0);
         return new PipelineConfig(

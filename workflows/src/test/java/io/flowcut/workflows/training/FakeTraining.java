@@ -6,10 +6,10 @@ import io.flowcut.workflows.training.TrackingActivities.Tracked;
 import io.flowcut.workflows.training.TrackingActivities.TrackingRequest;
 import io.flowcut.workflows.training.TrainingActivities.ContestRequest;
 import io.flowcut.workflows.training.TrainingActivities.DataRequest;
+import io.flowcut.workflows.training.TrainingActivities.IntervalHeartbeat;
+import io.flowcut.workflows.training.TrainingActivities.IntervalRequest;
+import io.flowcut.workflows.training.TrainingActivities.IntervalResult;
 import io.flowcut.workflows.training.TrainingActivities.LabelsRequest;
-import io.flowcut.workflows.training.TrainingActivities.LegHeartbeat;
-import io.flowcut.workflows.training.TrainingActivities.LegRequest;
-import io.flowcut.workflows.training.TrainingActivities.LegResult;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
 import io.flowcut.workflows.training.TrainingActivities.ValidationRequest;
@@ -42,10 +42,10 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
 
     volatile Function<ValidationRequest, Optional<Double>> score = request -> Optional.empty();
 
-    /** Steps that a leg takes before it ends by itself. */
-    volatile long legSteps = Long.MAX_VALUE;
+    /** Steps that an interval takes before it ends by itself. */
+    volatile long intervalSteps = Long.MAX_VALUE;
 
-    /** A leg from this step on never gets further by itself, until it is cancelled. */
+    /** An interval from this step on never gets further by itself, until it is cancelled. */
     volatile long waitsAt = Long.MAX_VALUE;
 
     /** How often the loss is not finite at step 30. */
@@ -82,22 +82,22 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
     }
 
     @Override
-    public LegResult trainLeg(LegRequest request) {
+    public IntervalResult trainInterval(IntervalRequest request) {
         RoundState from = request.from();
         calls.add("train " + from.round() + " " + from.step() + "-" + request.until());
         rates.add(from.rateScale());
         if (request.until() >= 30 && from.step() < 30 && bad.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
             RoundState state = from.step() >= 20 ? from : at(from, 20);
-            return new LegResult(state, Optional.empty(), Optional.of("step 30: the loss is NaN"));
+            return new IntervalResult(state, Optional.empty(), Optional.of("step 30: the loss is NaN"));
         }
-        long to = Math.min(request.until(), from.step() + Math.min(legSteps, 1_000_000));
+        long to = Math.min(request.until(), from.step() + Math.min(intervalSteps, 1_000_000));
         if (request.until() > waitsAt) {
             waitForCancellation(from);
-            return new LegResult(at(from, waitsAt), Optional.empty(), Optional.empty());
+            return new IntervalResult(at(from, waitsAt), Optional.empty(), Optional.empty());
         }
         Optional<ArtifactRef> model =
                 to == request.until() ? Optional.of(ref("model-" + from.round() + "-" + to)) : Optional.empty();
-        return new LegResult(to == from.step() ? from : at(from, to), model, Optional.empty());
+        return new IntervalResult(to == from.step() ? from : at(from, to), model, Optional.empty());
     }
 
     private static RoundState at(RoundState from, long step) {
@@ -109,18 +109,18 @@ class FakeTraining implements TrainingActivities, TrackingActivities {
         try {
             while (true) {
                 Activity.getExecutionContext()
-                        .heartbeat(new LegHeartbeat(from.step(), from.checkpoint(), from.report()));
+                        .heartbeat(new IntervalHeartbeat(from.step(), from.checkpoint(), from.report()));
                 Thread.sleep(20);
             }
         } catch (ActivityCompletionException e) {
-            // What a leg does then: it keeps what it has, and ends.
+            // What an interval does then: it keeps what it has, and ends.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     @Override
-    public LegResult runTrainer(TrainingRequest request) {
+    public IntervalResult runTrainer(TrainingRequest request) {
         throw new UnsupportedOperationException("these activities run no trainers");
     }
 

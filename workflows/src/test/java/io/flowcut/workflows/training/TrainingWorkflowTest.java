@@ -210,8 +210,8 @@ class TrainingWorkflowTest {
     }
 
     @Test
-    void legsThatEndByThemselvesGoOn(TestWorkflowEnvironment environment) {
-        steps.legSteps = 30;
+    void intervalsThatEndByThemselvesGoOn(TestWorkflowEnvironment environment) {
+        steps.intervalSteps = 30;
         start(environment).trainModel(request(100, 0, 0, 1));
         assertThat(steps.bestRound().steps()).isEqualTo(100);
         assertThat(steps.calls).contains("train 1 0-100", "train 1 30-100", "train 1 60-100", "train 1 90-100");
@@ -275,7 +275,7 @@ class TrainingWorkflowTest {
 
     @Test
     void goesOnFromWhatTheStoreKeeps(TestWorkflowEnvironment environment) {
-        // Killed between the leg to step 40 and its validation.
+        // Killed between the interval to step 40 and its validation.
         RoundState start = RoundState.start(1, 5);
         steps.kept = Optional.of(start.advanced(40, Optional.of(FakeTraining.ref("c")), Optional.empty()));
         start(environment).trainModel(request(60, 20, 0, 1));
@@ -323,7 +323,7 @@ class TrainingWorkflowTest {
     @Test
     @Tag("slow")
     void aLongTrainingContinuesAsNew(TestWorkflowEnvironment environment) {
-        steps.legSteps = 1;
+        steps.intervalSteps = 1;
         TrainModel workflow = start(environment);
         workflow.trainModel(request(300, 0, 0, 1));
         assertThat(steps.bestRound().steps()).isEqualTo(300);

@@ -767,7 +767,7 @@ class VideoWorkflowTest {
     }
 
     @Test
-    void outlinesByANetworkAreDrawnInStretchesWhichBeginAgainWhenTheirHostIsLost(TestWorkflowEnvironment environment) {
+    void aNetworkSegmentsInWindowsWhichRestartWhenTheirHostIsLost(TestWorkflowEnvironment environment) {
         steps.frames("v", 150).behave(call -> {
             if (call.step().equals("crf") && steps.calls("crf").size() == 1) {
                 throw ApplicationFailure.newFailure("stops", RetryPolicy.WORKER_STOPPING);

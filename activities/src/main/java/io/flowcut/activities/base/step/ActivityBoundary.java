@@ -47,7 +47,7 @@ public final class ActivityBoundary {
         } catch (TemporalFailure e) {
             throw e;
         } catch (RuntimeException | Error e) {
-            // Nobody knows whether the next attempt mends it, so it gets as many as an error that may pass.
+            // Nobody knows whether the next attempt fixes it, so it gets as many as an error that may pass.
             throw ApplicationFailure.newBuilder()
                     .setType(e.getClass().getName())
                     .setMessage(e.toString())

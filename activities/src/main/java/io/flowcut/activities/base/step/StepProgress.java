@@ -19,12 +19,12 @@ public interface StepProgress {
      */
     void finished(int frames);
 
-    /** The same, with all that a step has done so far: what is known of it when its host is lost. */
+    /** Reports all that a step has done so far, which is what is known of it when its host is lost. */
     default void done(StepStats soFar) {
         finished(soFar.computed());
     }
 
-    /** The same for a step whose frames are finished all at once, with what it does meanwhile. */
+    /** Reports the progress of a step whose frames are finished all at once, with what it does meanwhile. */
     default void done(StepStats soFar, Work meanwhile) {
         done(soFar);
     }
@@ -34,13 +34,13 @@ public interface StepProgress {
         return this;
     }
 
-    /** The same for a file that is read; it takes the bytes so far. */
+    /** Progress of reading a file; it takes the bytes so far. */
     default LongConsumer countingBytes(String what, long total) {
         StepProgress megabytes = counting("MB " + what, total / 1_000_000);
         return bytes -> megabytes.finished((int) (bytes / 1_000_000));
     }
 
-    /** The same for work that has no numbers of its own: each report counts as one. */
+    /** Progress of work that has no numbers of its own: each report counts as one. */
     default StepProgress tally(String what) {
         StepProgress counted = counting(what, 0);
         AtomicInteger reports = new AtomicInteger();
@@ -51,7 +51,7 @@ public interface StepProgress {
     default void stored() {}
 
     /**
-     * The same for parts that no key finds. The cursor is a short text that says where the work goes on, and it travels with the next report. An
+     * Says that a part of the result is stored, where no key finds that part. The cursor is a short text that says where the work goes on, and it travels with the next report. An
      * activity has one cursor, and a killed worker may lose the last ones, so storing a part twice must be harmless.
      */
     default void storedUpTo(String cursor) {

@@ -264,7 +264,7 @@ public class ArtifactStore implements RecordStore {
                 place, "content does not match its SHA-256; removed, so that it is computed again", null);
     }
 
-    /** What a step's key produced, as it is stored; the URI is made anew, for the store may have moved. */
+    /** What a step's key produced, as it is stored; the URI is made again, for the store may have moved. */
     private record Link(String mediaType, String sha256, long size) {}
 
     /** What the step with this key produced, when it finished before and the object is still there. */
@@ -272,7 +272,7 @@ public class ArtifactStore implements RecordStore {
         return readLink(keyFile(key)).flatMap(this::present);
     }
 
-    /** An object that a stored result refers to, if it is still there. Its URI is made anew, for the store may have moved. */
+    /** An object that a stored result refers to, if it is still there. Its URI is made again, for the store may have moved. */
     public Optional<ArtifactRef> present(ArtifactRef ref) {
         return files.stat(object(ref.sha256()))
                 .filter(object -> object.size() == ref.size())
@@ -292,7 +292,7 @@ public class ArtifactStore implements RecordStore {
         return lookUp(keys, this::find);
     }
 
-    /** The same with half the requests: it does not ask whether the objects are still there. */
+    /** Looks up many keys with half the requests: it does not ask whether the objects are still there. */
     public Map<String, ArtifactRef> links(List<String> keys) {
         return lookUp(keys, key -> readLink(keyFile(key)));
     }

@@ -306,7 +306,7 @@ public final class DiskFiles implements FileSystem {
         }
     }
 
-    /** The same with a result. */
+    /** Computes a result from a place, which the message of a failure names. */
     static <T> T get(Location place, FailableSupplier<T, IOException> work) {
         SignOfLife.give();
         try {
@@ -316,7 +316,7 @@ public final class DiskFiles implements FileSystem {
         }
     }
 
-    /** The same with a file that may be gone. */
+    /** Computes a result from a file; empty if the file is gone. */
     private static <T> Optional<T> ifThere(Location named, Path path, FailableSupplier<T, IOException> work) {
         SignOfLife.give();
         try {
@@ -329,7 +329,7 @@ public final class DiskFiles implements FileSystem {
         }
     }
 
-    /** The same with a stream, which is closed afterwards. */
+    /** Computes a result from a stream, and closes the stream. */
     static <T> T consume(Location place, InputStream in, FailableFunction<InputStream, T, IOException> reader) {
         try (in) {
             return reader.apply(in);

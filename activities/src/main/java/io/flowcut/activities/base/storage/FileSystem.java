@@ -128,7 +128,7 @@ public interface FileSystem {
     /** Puts a file in the place of one that may be there. The source goes last, so a move that failed can be repeated. */
     void move(Location from, Location to);
 
-    /** The same for a file that was just listed, which in S3 saves the request for its size. */
+    /** Moves a file that was just listed, which in S3 saves the request for its size. */
     default void move(Entry from, Location to) {
         move(from.location(), to);
     }

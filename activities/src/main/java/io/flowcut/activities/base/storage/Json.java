@@ -30,7 +30,7 @@ public final class Json {
         return write(value, COMPACT::writeValueAsString);
     }
 
-    /** The same with a newline, in UTF-8: a line of a file of JSON lines. */
+    /** An object as a line of a file of JSON lines: in UTF-8, and with a newline. */
     public static byte[] line(Object value) {
         return (text(value) + "\n").getBytes(StandardCharsets.UTF_8);
     }

@@ -84,7 +84,7 @@ public final class JsonLines implements AutoCloseable {
         return open(store, lines, Json.COMPACT.readerFor(type));
     }
 
-    /** The same with a reader of the caller's. */
+    /** Opens an artifact to read its objects with the caller's reader. */
     public static <T> Reader<T> open(ArtifactStore store, ArtifactRef lines, ObjectReader objects) {
         InputStream stream = store.open(lines);
         return new Reader<>(

@@ -238,7 +238,7 @@ final class S3Files implements FileSystem {
             return length == 0 ? 0 : -1;
         }
 
-        /** A long way is skipped by asking anew. */
+        /** A long way is skipped by asking again. */
         @Override
         public long skip(long count) throws IOException {
             if (count < LONG_SKIP || position + count >= size) {

@@ -39,7 +39,7 @@ public record SeekableFile(FileSystem files, Location file, long size) implement
         return files.open(file).orElseThrow(() -> FlowCutException.badInput(file, "no such file"));
     }
 
-    /** Skips forward, and opens the file anew to go back. */
+    /** Skips forward, and opens the file again to go back. */
     private final class Cursor extends InputStream {
         private InputStream in = open();
         private long position;

@@ -83,12 +83,12 @@ public final class Sha256 {
         return stream(in, bytes -> {});
     }
 
-    /** The same; {@code progress} is told of the bytes so far from time to time. */
+    /** Adds what is left of a stream, and tells {@code progress} the bytes so far from time to time. */
     public Sha256 stream(InputStream in, LongConsumer progress) throws IOException {
         return copy(in, OutputStream.nullOutputStream(), progress);
     }
 
-    /** The same, and writes it to another stream. */
+    /** Adds what is left of a stream, and writes it to another stream. */
     Sha256 copy(InputStream in, OutputStream out, LongConsumer progress) throws IOException {
         byte[] buffer = new byte[BUFFER];
         long total = 0;
@@ -102,7 +102,7 @@ public final class Sha256 {
         return this;
     }
 
-    /** The digest; starts anew. */
+    /** The digest; starts again. */
     public String hex() {
         return finish(digest);
     }

@@ -26,7 +26,7 @@ public final class SignOfLife {
         }
     }
 
-    /** The same work for another thread, whose signs count as those of this one. */
+    /** Wraps work for another thread, whose signs then count as those of this thread. */
     public static <T> Supplier<T> delegated(Supplier<T> work) {
         Runnable watcher = WATCHER.get();
         return () -> watching(watcher, work);

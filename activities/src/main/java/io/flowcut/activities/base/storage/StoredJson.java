@@ -43,7 +43,7 @@ public final class StoredJson {
         return store.find(key).map(stored -> read(store, stored, type));
     }
 
-    /** The same, or else what is computed now, and then stored. */
+    /** The stored result of the step with this key, which is computed and stored if it is missing. */
     public static <T> T computeIfAbsent(ArtifactStore store, String key, Class<T> type, Supplier<T> compute) {
         return store.recall(key).map(stored -> read(store, stored, type)).orElseGet(() -> {
             T value = compute.get();

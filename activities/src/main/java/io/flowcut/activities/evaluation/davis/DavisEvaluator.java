@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /**
  * Scores masks as the official evaluator of DAVIS 2017 does. The true objects of a sequence are those that its first
  * frame's labels count up to. Every frame of the truth needs a file. One
- * pair of images a processor is in memory.
+ * pair of images for each core is in memory.
  *
  * @param maxProposals the highest label that a found object of the unsupervised task may have, to 254
  */

@@ -23,7 +23,7 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Average precision of video instance segmentation: L. Yang, Y. Fan, N. Xu, "Video Instance Segmentation" (ICCV 2019),
- * by COCO's evaluation with the IoU of a whole track, as the official YTVOSeval computes it. One video a processor is read
+ * by COCO's evaluation with the IoU of a whole track, as the official YTVOSeval computes it. One video for each core is read
  * at a time, and of its results only the 100 best of each category.
  */
 public final class YtvisEvaluator {

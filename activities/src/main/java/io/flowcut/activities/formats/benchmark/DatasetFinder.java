@@ -180,7 +180,7 @@ public final class DatasetFinder {
         return davis(folder, annotations, YEARS, List.of(set));
     }
 
-    /** The same for the benchmark of 2016, which has lists of its own. Without a set, it takes train and val. */
+    /** The sequences of DAVIS-2016, which has lists of its own. Without a set, it takes train and val. */
     public static List<Clip> davis2016(Path folder, Optional<String> set) {
         return davis(folder, SEMI_SUPERVISED, List.of("2016"), set.map(List::of).orElse(List.of("train", "val")));
     }

@@ -67,7 +67,7 @@ public record JsonPlace(String source, String path, JsonNode value) {
         return elements().stream().mapToDouble(JsonPlace::finite).toArray();
     }
 
-    /** The same for whole numbers from 0. */
+    /** The whole numbers from 0 of the list that must be here. */
     public int[] naturals() {
         return elements().stream()
                 .mapToInt(one -> (int) one.whole(0, Integer.MAX_VALUE))

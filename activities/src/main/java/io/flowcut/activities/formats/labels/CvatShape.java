@@ -21,7 +21,7 @@ public record CvatShape(boolean keyframe, boolean outside, int layer, Area area)
     public sealed interface Area {
         Rle mask(int width, int height);
 
-        /** The same on frames that are so many times as wide and as high. */
+        /** This area in frames that are so many times as wide and as high. */
         Area scaled(double x, double y);
     }
 

@@ -39,7 +39,7 @@ public record CvatTask(
             return shape.isPresent();
         }
 
-        /** The same so many frames earlier, with each shape changed. */
+        /** This track so many frames earlier, with each shape changed. */
         CvatTrack mapped(int earlier, UnaryOperator<CvatShape> change) {
             NavigableMap<Integer, CvatShape> others = new TreeMap<>();
             shapes.forEach((frame, shape) -> others.put(frame - earlier, change.apply(shape)));

@@ -144,7 +144,7 @@ final class ImageJLabels implements LabelReader {
             for (LabelFile file : set.files) {
                 ImageJRoi roi = new ImageJRoi(file);
                 for (Mark mark : roi.marks()) {
-                    // Cellpose and scripts count the regions of each image anew.
+                    // Cellpose and scripts count the regions of each image again.
                     if (ImageJRoi.isOwnName(roi.name()) || roi.name().matches("[\\dF-]+")) {
                         return;
                     }

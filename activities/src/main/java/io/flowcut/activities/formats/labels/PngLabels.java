@@ -43,7 +43,7 @@ final class PngLabels implements LabelReader {
     /** Where a PNG file has its bits a sample, followed by its colour type. */
     private static final int DEPTH = 24;
 
-    /** Cellpose and the challenge's true segmentation number the objects of each image anew. */
+    /** Cellpose and the challenge's true segmentation number the objects of each image again. */
     private static final Pattern NO_IDENTITIES = Pattern.compile("(?s).*(_cp_masks\\.\\w+|_GT/SEG/[^/]*)");
 
     private final LabelFormat format;

@@ -81,7 +81,7 @@ public record Shape(
         return corners.length >= 6 && corners.length % 2 == 0;
     }
 
-    /** The same place as a crowd or a distractor. */
+    /** This shape as a crowd or a distractor. */
     Shape ignored() {
         return new Shape(Kind.IGNORED, points, mask);
     }
@@ -121,7 +121,7 @@ public record Shape(
         return box;
     }
 
-    /** The same with its points multiplied. A mask covers the whole image at any size. */
+    /** This shape with its points multiplied. A mask covers the whole image at any size. */
     public Shape scaled(double x, double y) {
         List<double[]> scaled = points.stream().map(double[]::clone).toList();
         scaled.forEach(some -> Arrays.setAll(some, i -> some[i] * (i % 2 == 0 ? x : y)));

@@ -147,7 +147,7 @@ public final class Pairing {
                 : new long[0];
     }
 
-    /** The same by the names of both frames, without those that have no partner. */
+    /** The name of the predicted partner of each frame of the ground truth, without the frames that have none. */
     public Map<String, String> frameNames(String video, List<String> truth, List<String> predicted) {
         int[] partners = frames(video, truth, predicted);
         return IntStream.range(0, partners.length)

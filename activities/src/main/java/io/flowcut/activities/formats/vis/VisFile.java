@@ -457,7 +457,7 @@ public final class VisFile {
         return pairing.notes();
     }
 
-    /** The same, where each mask is read when it is asked for, best in order. */
+    /** The masks of an entry, each of which is read when it is asked for. Reading them in order is fastest. */
     public List<Optional<Rle>> unreadMasks(Entry entry, Video video) {
         JsonPlace masks = read(entry).get("segmentations");
         List<JsonPlace> frames = masks.elements();

@@ -29,7 +29,7 @@ public enum Normalisation {
                 .toList();
     }
 
-    /** The same input, normalised in this way. */
+    /** A copy of the input that is normalised in this way. */
     public ModelCard.Input of(ModelCard.Input input) {
         return input.normalised(mean, std);
     }

@@ -64,7 +64,7 @@ final class Dinov2 extends ConfiguredLayer {
             return x.add(narrowing.apply(pass, activated(wide)).mul(pass.exact(scale)));
         }
 
-        /** The same for tokens (B, N, C). */
+        /** Adds this layer to an ONNX graph, for tokens (B, N, C). */
         Value export(Value tokens) {
             OnnxGraph graph = tokens.graph();
             Value normal = before.export(tokens);

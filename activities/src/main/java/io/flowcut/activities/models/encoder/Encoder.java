@@ -17,7 +17,7 @@ public interface Encoder extends AutoCloseable {
         return embedEach(List.of(views)).get(0);
     }
 
-    /** The same for each of some objects, which may be faster than one by one. No result depends on the other objects. */
+    /** The embedding of each of several objects, which may be faster than one by one. No result depends on the other objects. */
     List<Embedding> embedEach(List<List<ObjectCrop>> objects);
 
     @Override

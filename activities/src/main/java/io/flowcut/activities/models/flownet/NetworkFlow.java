@@ -124,7 +124,7 @@ public final class NetworkFlow implements FlowEstimator {
         return batchSize(new FrameSize(width, height).within(config.maxSide())).size();
     }
 
-    /** The same for all fields, since those of a video have one size. */
+    /** One batch size serves all fields, since those of a video have one size. */
     private BatchSize batchSize(FrameSize field) {
         if (batch == null) {
             long pixels = (long) field.width() * field.height();

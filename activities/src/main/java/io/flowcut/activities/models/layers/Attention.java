@@ -15,7 +15,7 @@ public final class Attention {
 
     private Attention() {}
 
-    /** The same as the other one, in bfloat16 where the pass allows it. Values may have fewer channels than keys. */
+    /** Attention in bfloat16, where the pass allows it. Values may have fewer channels than keys. */
     public static NDArray attend(Pass pass, NDArray queries, NDArray keys, NDArray values) {
         long comparisons =
                 queries.size() / queries.getShape().tail() * keys.getShape().get(2);

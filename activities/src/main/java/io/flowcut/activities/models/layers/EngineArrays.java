@@ -141,7 +141,7 @@ public final class EngineArrays {
         });
     }
 
-    /** The same from a tensor. */
+    /** Copies a tensor into an array of its shape, without gradients. */
     public static void set(NDArray array, Tensor values) {
         set(array, FloatBuffer.wrap(values.values()));
     }

@@ -45,7 +45,7 @@ public final class Layers {
         }
 
         /**
-         * The same for hundreds of tokens, as a convolution of single pixels. PyTorch gives that to oneDNN, which on AMD's CPUs is up to
+         * Applies the layer to hundreds of tokens, as a convolution of single pixels. PyTorch gives that to oneDNN, which on AMD's CPUs is up to
          * twice as fast as MKL. The dilation changes no number, and makes PyTorch choose so for any number of threads.
          */
         public NDArray applyToMany(Pass pass, NDArray input) {
@@ -211,7 +211,7 @@ public final class Layers {
         if (input.getShape().get(2) == height && input.getShape().get(3) == width) {
             return input;
         }
-        // The processor has no antialiasing in short types. 1 is DJL's number of the bilinear mode.
+        // The CPU has no antialiasing in short types. 1 is DJL's number of the bilinear mode.
         NDArray scaled = Pass.exact(input).getNDArrayInternal().interpolation(new long[] {height, width}, 1, false);
         return EngineArrays.cast(scaled, input.getDataType());
     }

@@ -57,7 +57,7 @@ public final class OnnxGraph {
         return new Value(name);
     }
 
-    /** The same of floats. */
+    /** An input of floats. An axis is its length, or a name where any length will do. */
     public Value floatInput(String name, Object... axes) {
         graph.addInput(info(name, TensorProto.DataType.FLOAT, axes));
         return new Value(name);
@@ -310,7 +310,7 @@ public final class OnnxGraph {
             return apply("Expand", batch.lengths(0, 1).concat(0, integers(ones)));
         }
 
-        /** The same under a name, by which a part can be cut out of the graph. */
+        /** This value under a name, by which a part can be cut out of the graph. */
         public Value named(String newName) {
             rename(this, newName);
             return new Value(newName);

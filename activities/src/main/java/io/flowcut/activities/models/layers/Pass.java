@@ -92,7 +92,7 @@ public final class Pass {
         return NDArrays.concat(own);
     }
 
-    /** The same pass without mixed precision. */
+    /** This pass without mixed precision. */
     public Pass inFloat32() {
         return new Pass(manager, DataType.FLOAT32);
     }
@@ -102,7 +102,7 @@ public final class Pass {
         return views.computeIfAbsent(weight, key -> EngineArrays.cast(exact(key), type));
     }
 
-    /** The same for an operand other than the first, which needs no view. Views are most of the calls that a small layer makes. */
+    /** A weight in the type of the pass, as an operand other than the first, which needs no view. Views are most of the calls that a small layer makes. */
     public NDArray operand(Parameter weight) {
         return type == DataType.FLOAT32 ? weight.getArray() : weight(weight);
     }

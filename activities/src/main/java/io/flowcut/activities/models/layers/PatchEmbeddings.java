@@ -52,7 +52,7 @@ public final class PatchEmbeddings extends ConfiguredLayer {
                 .concat(seen.add(positions(pass, rows, columns)), 1);
     }
 
-    /** The same in an ONNX graph, for images of so many patches. */
+    /** Adds the embeddings to an ONNX graph, for images of so many patches. */
     public Value export(Pass pass, Value images, int rows, int columns) {
         OnnxGraph graph = images.graph();
         Tensor leading = EngineArrays.tensor(leadingTokens(pass));

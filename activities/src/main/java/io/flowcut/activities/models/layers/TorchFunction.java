@@ -48,7 +48,7 @@ enum TorchFunction {
         }
     }
 
-    /** The same with gradients, where this thread records them. */
+    /** Applies the function with gradients, where this thread records them. */
     NDArray applyWithGradients(NDArray... arguments) {
         return IValueUtils.forward(program, new NDList(arguments), /* isTrain= */ true)
                 .singletonOrThrow();

@@ -81,7 +81,7 @@ public final class WeightsFile {
         }
     }
 
-    /** The same from a file that has other names for the arrays. */
+    /** Loads arrays of the engine from a file that has other names for them. */
     public static void load(Path file, Map<String, NDArray> arrays, UnaryOperator<String> nameInFile) {
         Map<String, NDArray> renamed = new LinkedHashMap<>();
         arrays.forEach((name, array) -> renamed.put(nameInFile.apply(name), array));

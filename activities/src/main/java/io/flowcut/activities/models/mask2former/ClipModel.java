@@ -64,7 +64,7 @@ final class ClipModel implements InstanceModel {
     }
 
     /** A clip, and the place in it of the frame that is predicted. */
-    record Clip(int frame, ClipFrames pictures) {}
+    record Clip(int frame, ClipFrames images) {}
 
     /** The objects of clips of one length; threads wait for one another. */
     private List<List<ClipObject>> objects(List<ClipFrames> clips, double minScore) {
@@ -133,7 +133,7 @@ final class ClipModel implements InstanceModel {
             @Override
             public List<List<FrameObject>> predict(List<Clip> clips) {
                 List<List<ClipObject>> objects =
-                        objects(clips.stream().map(Clip::pictures).toList(), minScore);
+                        objects(clips.stream().map(Clip::images).toList(), minScore);
                 List<List<FrameObject>> masks = new ArrayList<>();
                 for (int i = 0; i < clips.size(); i++) {
                     int frame = clips.get(i).frame();

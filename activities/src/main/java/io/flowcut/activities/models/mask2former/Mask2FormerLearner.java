@@ -61,7 +61,7 @@ public final class Mask2FormerLearner implements Learner {
         List<TrainingClip> batch =
                 LongStream.range(position, end).mapToObj(clips::clip).toList();
         return new Batch(
-                batch, input.values(batch.stream().map(TrainingClip::pictures).toList()));
+                batch, input.values(batch.stream().map(TrainingClip::images).toList()));
     }
 
     @Override

@@ -104,7 +104,7 @@ public final class PythonDetector implements Detector {
         return loaded().map(Loaded::device).orElseGet(python::torchDevice);
     }
 
-    /** The same model in a process of its own. */
+    /** This model in a process of its own. */
     PythonDetector another(List<String> otherWords) {
         return new PythonDetector(python, source, digest, otherWords, weights);
     }

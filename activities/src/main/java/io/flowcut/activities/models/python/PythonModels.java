@@ -41,14 +41,14 @@ public record PythonModels(
         this(python, cache, named, Optional.empty());
     }
 
-    /** The same for a process whose steps store detections. */
+    /** These models for a process whose steps store detections. */
     public PythonModels storingIn(Storage storage) {
         ModelRevisions ofStore =
                 new ModelRevisions(storage.files(), storage.artifacts().location());
         return new PythonModels(python, cache, named, Optional.of(ofStore));
     }
 
-    /** The same models on another device. */
+    /** These models on another device. */
     public PythonModels on(String device) {
         return new PythonModels(
                 new Interpreter(python.executable(), device, python.threads(), python.timeout()),

@@ -16,7 +16,7 @@ record Dequantiser(GraphProto.Builder graph) {
     private static final String PRODUCT = "MatMulInteger";
     private static final int FLOAT = TensorProto.DataType.FLOAT_VALUE;
 
-    /** The same model in floats; itself when it has no 8-bit products, or uses its integers in another way as well. */
+    /** Returns the model in floats, or unchanged if it has no 8-bit products or uses its integers in another way as well. */
     static ModelProto apply(ModelProto model) {
         List<NodeProto> nodes = model.getGraph().getNodeList();
         if (nodes.stream().noneMatch(node -> node.getOpType().equals(PRODUCT))

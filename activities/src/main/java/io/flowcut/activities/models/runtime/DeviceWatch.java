@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Knows whether a device has failed for good. After a sticky CUDA error, every further call in the process fails, and a call that hangs cannot be
- * interrupted. Only a new process mends either, so there is one watch for the process. Thread-safe.
+ * interrupted. Only a new process fixes either, so there is one watch for the process. Thread-safe.
  */
 public final class DeviceWatch {
     public static final DeviceWatch PROCESS = new DeviceWatch();

@@ -56,7 +56,7 @@ public final class EngineFailures {
         return isOfDevice(thrown) ? Optional.of(ErrorType.DEVICE) : Optional.empty();
     }
 
-    /** The same for a failure in another process, of which only the message is known. */
+    /** The type of a transient failure in another process, of which only the message is known. */
     public static Optional<ErrorType> passing(String message) {
         return passing(new IllegalStateException(message));
     }

@@ -25,7 +25,7 @@ public final class ModelRuntime implements AutoCloseable {
     /** As the number of calls at once, for ONNX: each call keeps to one core, so none waits, and results do not depend on the cores. */
     public static final int ONE_CALL_A_CORE = 0;
 
-    /** The same, and each call runs on its caller's thread. */
+    /** As the number of calls at once: no call waits, and each runs on its caller's thread. */
     private static final int ON_THE_CALLER = -1;
 
     private static final ThreadFactory INFERENCE = new ThreadFactoryBuilder()
@@ -63,7 +63,7 @@ public final class ModelRuntime implements AutoCloseable {
         this(cache, "models.device", device, threads);
     }
 
-    /** The same on the device that the setting of another key names. */
+    /** A runtime on the device that the setting of another key names. It loads no model. */
     public ModelRuntime(ModelCache cache, String key, String device, int threads) {
         this.cache = cache;
         engines = new Engines(threads);

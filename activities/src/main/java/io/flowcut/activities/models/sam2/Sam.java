@@ -155,14 +155,14 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
     }
 
     /**
-     * The same where many answers vote, so that each may be a little worse. At 448 the attention windows of tiny and small, of 14 tokens,
+     * The side of the images where many answers vote, so that each may be a little worse. At 448 the attention windows of tiny and small, of 14 tokens,
      * need no padding.
      */
     public int fastSide() {
         return side() == 512 ? 448 : side();
     }
 
-    /** The same for a whole frame with small objects. At 672 the windows of tiny and small need no padding either. */
+    /** The side of the image of a whole frame with small objects. At 672 the windows of tiny and small need no padding either. */
     public int sceneSide() {
         return side() == 512 ? 672 : side();
     }
@@ -182,7 +182,7 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
         return see(List.of(image), input).get(0);
     }
 
-    /** The same for a batch of images of one size. */
+    /** Encodes a batch of images of one size. */
     public List<ImageEmbedding> see(List<RgbImage> images, ModelCard.Input input) {
         Shape shape =
                 new Shape(images.size(), images.get(0).height(), images.get(0).width(), 3);
@@ -230,7 +230,7 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
         return propose(seen, List.of(prompt)).get(0);
     }
 
-    /** The same for a batch of prompts with the same number of points. */
+    /** What each of a batch of prompts may mean. They must have the same number of points. */
     public List<List<Proposal>> propose(ImageEmbedding seen, List<Prompt> batch) {
         List<Proposal> all = compute(pass -> draw(pass, withoutMemory(pass, seen), batch, Masks.ALL));
         return Lists.partition(all, all.size() / batch.size());
@@ -269,7 +269,7 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
         return remember(List.of(seen), List.of(object)).get(0);
     }
 
-    /** The same for a batch of images of one size, with an object in each. */
+    /** Remembers an object in each of a batch of images of one size. */
     public List<Memory> remember(List<ImageEmbedding> seen, List<Proposal> objects) {
         return compute(pass -> {
             long count = objects.size();
@@ -299,7 +299,7 @@ public final class Sam extends ConfiguredLayer implements AutoCloseable {
         return follow(List.of(new Query(seen, shown, recent, earlier))).get(0);
     }
 
-    /** The same for a batch of queries with images of one size, and with the same numbers of memories and pointers. */
+    /** Follows the objects of a batch of queries. Their images must have one size, and they must have equal numbers of memories and pointers. */
     public List<Proposal> follow(List<Query> batch) {
         return compute(pass ->
                 draw(pass, withMemory(pass, batch), Collections.nCopies(batch.size(), Prompt.NONE), Masks.BEST));

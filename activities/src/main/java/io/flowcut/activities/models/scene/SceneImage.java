@@ -84,7 +84,7 @@ record SceneImage(
                 .summaryStatistics();
     }
 
-    /** The same with labels of its own. */
+    /** A copy of this image with labels of its own. */
     SceneImage copy() {
         return new SceneImage(video, width, height, rgb, owners.clone(), new ArrayList<>(objects), negatives);
     }

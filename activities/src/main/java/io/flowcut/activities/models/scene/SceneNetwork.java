@@ -133,7 +133,7 @@ final class SceneNetwork extends Layer {
         return level.up().apply(pass, sum.transpose(0, 3, 1, 2), update);
     }
 
-    /** The same as {@link #apply} without an update, in an ONNX graph. There, channels come before rows and columns. */
+    /** Adds {@link #apply} to an ONNX graph, without an update. There, channels come before rows and columns. */
     Value export(Value images) {
         Value features = descend(stem.export(images), 0);
         return objects.export(features).concat(1, classes.export(features));

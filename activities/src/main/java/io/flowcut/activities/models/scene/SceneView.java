@@ -89,7 +89,7 @@ record SceneView(double scale, float[] mean, double contrast, double smallCells)
                 scale, mean, Math.max(1, contrast), SMALL * usual / SceneNetwork.STRIDE / SceneNetwork.STRIDE);
     }
 
-    /** The same for frames that are resized already. */
+    /** This view for frames that are resized already. */
     SceneView resized() {
         return new SceneView(1, mean, contrast, smallCells);
     }

@@ -56,8 +56,7 @@ record EchoedSamples(
     }
 
     private byte[] encode(TrainingClip clip, String name) {
-        byte[] encoded =
-                EncodedSample.encode(clip, encoder.apply(clip.pictures().rgb()), clips.classes());
+        byte[] encoded = EncodedSample.encode(clip, encoder.apply(clip.images().rgb()), clips.classes());
         scratch.write(name, out -> out.write(encoded));
         return encoded;
     }

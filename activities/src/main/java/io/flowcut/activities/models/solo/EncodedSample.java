@@ -29,7 +29,7 @@ record EncodedSample(byte[] rgb, float[] tokens, List<Target> targets, boolean c
 
     /** The sample of a clip of one frame, as it is stored. */
     static byte[] encode(TrainingClip clip, float[] tokens, List<String> classes) {
-        byte[] rgb = clip.pictures().rgb();
+        byte[] rgb = clip.images().rgb();
         int target = Integer.BYTES + Double.BYTES + rgb.length / 3 / FULL;
         byte[] marks = marksOfPatches(clip);
         ByteBuffer bytes = ByteBuffer.allocate(1

@@ -55,7 +55,7 @@ record MaskLogits(Tensor scores, float[] logits, int rows, int columns) {
                 });
     }
 
-    /** The same at the size of the frame's image, with outlines that follow its edges. */
+    /** The masks of a frame at the size of its image, with borders that follow the image's edges. */
     Map<Integer, FrameObject> masks(int frame, double minScore, RgbImage image) {
         int width = image.width();
         int height = image.height();

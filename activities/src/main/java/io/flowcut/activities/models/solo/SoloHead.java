@@ -189,7 +189,7 @@ public final class SoloHead extends Layer {
         return Activation.gelu(EngineArrays.atLeast(input, -5));
     }
 
-    /** The same as {@link #apply}, in an ONNX graph that takes images of any size. */
+    /** Adds {@link #apply} to an ONNX graph that takes images of any size. */
     public Output<Value> export(Value images, Value tokens) {
         OnnxGraph graph = images.graph();
         Value shape = graph.integers(0, 0).concat(0, images.lengths(2, 4).div(graph.integers(PATCH)));
@@ -262,7 +262,7 @@ public final class SoloHead extends Layer {
                 .div(graph.constant(cellsPerPatch));
     }
 
-    /** The same in the engine, for one image. */
+    /** The row and the column of the middle of each cell of one image, in patches. */
     private NDArray places(Pass pass, int cellsPerPatch) {
         return pass.view(constant(cellsPerPatch, once -> once.constant(places(cellsPerPatch))));
     }

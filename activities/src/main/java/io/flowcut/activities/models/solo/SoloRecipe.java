@@ -40,7 +40,7 @@ record SoloRecipe(Loss loss, Suppression suppression, double dropout, EchoedSamp
     record Suppression(double overlappingBoxes, double sameBox, double covered, int rounds) {}
 
     /**
-     * The same for a trained head that goes on with pseudo-labels. What fits true masks closely would also fit their mistakes, such as missing feet and merged
+     * The recipe for a trained head that goes on with pseudo-labels. What fits true masks closely would also fit their mistakes, such as missing feet and merged
      * neighbours, and the head would forget what it knew better.
      */
     SoloRecipe regularised() {

@@ -86,7 +86,7 @@ public record ModelCard(
         boolean small = patch <= LARGEST_PATCH && dimension <= LARGEST_DIMENSION;
         checkArgument(small, "patch and dimension must be at most %s and %s", LARGEST_PATCH, LARGEST_DIMENSION);
         for (GoldenPair golden : goldens) {
-            checkArgument(golden.inputs().size() == kind.pictures(), "goldens: one without %s inputs", kind.pictures());
+            checkArgument(golden.inputs().size() == kind.images(), "goldens: one without %s inputs", kind.images());
         }
     }
 
@@ -166,7 +166,7 @@ public record ModelCard(
         return NAME.matcher(text).matches();
     }
 
-    /** The same under another name, with the digest that the file has, and with whether something vouched for it. */
+    /** This card under another name, with the digest that the file has, and with whether something vouched for it. */
     public ModelCard as(String otherName, String digest, boolean unverified) {
         Origin verdict = origin.with(origin.architecture, origin.licence, unverified);
         return copy(otherName, verdict, Optional.of(digest), input, alike);
@@ -177,12 +177,12 @@ public record ModelCard(
         return new ModelUse(name, digest, engine.djlName(), precision.word(), origin.randomWeights());
     }
 
-    /** The same with images that go in as this says. */
+    /** This card with another description of its input. */
     public ModelCard with(Input other) {
         return copy(name, origin, sha256, other, alike);
     }
 
-    /** The same of a network whose tokens are all alike. */
+    /** This card for a network whose tokens are all alike. */
     public ModelCard withAlikeTokens() {
         return copy(name, origin, sha256, input, /* alike= */ true);
     }
@@ -215,7 +215,7 @@ public record ModelCard(
         INSTANCES;
 
         /** Images that a model takes at a time. */
-        public int pictures() {
+        public int images() {
             return this == FLOW ? 2 : 1;
         }
 
@@ -312,7 +312,7 @@ public record ModelCard(
             });
         }
 
-        /** The same with images that are normalised in another way. */
+        /** This input with another normalisation. */
         public Input normalised(List<Double> otherMean, List<Double> otherStd) {
             return new Input(otherMean, otherStd, multiple, fixedSize);
         }

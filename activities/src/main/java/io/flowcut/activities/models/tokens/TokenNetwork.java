@@ -132,7 +132,7 @@ public final class TokenNetwork {
         return seesFlow ? 2 : 1;
     }
 
-    /** The same for all frames, since those of a video have one size. */
+    /** One batch size serves all frames, since those of a video have one size. */
     private synchronized BatchSize batchSize(int width, int height) {
         if (batch == null) {
             long tokens = grid.tokens(width, height);

@@ -81,7 +81,7 @@ public interface ClipSource extends AutoCloseable {
             int frames,
             int height,
             int width,
-            ClipFrames pictures,
+            ClipFrames images,
             List<ObjectLabel> labels,
             byte[] masks,
             boolean complete,
@@ -98,18 +98,18 @@ public interface ClipSource extends AutoCloseable {
                 int frames,
                 int height,
                 int width,
-                ClipFrames pictures,
+                ClipFrames images,
                 List<ObjectLabel> labels,
                 byte[] masks,
                 boolean complete) {
-            this(frames, height, width, pictures, labels, masks, complete, new byte[0]);
+            this(frames, height, width, images, labels, masks, complete, new byte[0]);
         }
 
         public TrainingClip {
             long pixels = (long) frames * height * width;
-            if (frames < 1 || height < 1 || width < 1 || pictures.rgb().length != 3 * pixels) {
+            if (frames < 1 || height < 1 || width < 1 || images.rgb().length != 3 * pixels) {
                 throw new IllegalArgumentException("not a clip of " + frames + " frames of " + width + "x" + height
-                        + ": " + pictures.rgb().length + " bytes");
+                        + ": " + images.rgb().length + " bytes");
             }
             if (masks.length != labels.size() * pixels) {
                 throw new IllegalArgumentException("not " + labels.size() + " masks of " + frames + " frames of "

@@ -114,7 +114,7 @@ public record EarlierModel(String name, ModelDescription description, Map<String
         EngineArrays.set(array, values(weight, array.getShape().getShape()));
     }
 
-    /** The same for an array with a row for each class. The rows of classes that this model does not know stay as they are. */
+    /** Gives the weights of a name to an array with a row for each class. The rows of classes that this model does not know stay as they are. */
     public void copyClasses(String weight, NDArray array, List<String> classes) {
         Tensor own = EngineArrays.tensor(array);
         long[] shape = own.shape().clone();

@@ -36,7 +36,7 @@ public final class MaskLoss {
         return diceOfSums(inside.mul(targets).sum(axis), inside.sum(axis).add(targets.sum(axis)));
     }
 
-    /** The same from what two masks have in common, and the sum of their sizes. */
+    /** The dice loss from what two masks have in common, and the sum of their sizes. */
     public static NDArray diceOfSums(NDArray common, NDArray both) {
         NDArray one = EngineArrays.number(common.getManager(), 1);
         return EngineArrays.scale(common, 2).add(one).div(both.add(one)).neg().add(one);

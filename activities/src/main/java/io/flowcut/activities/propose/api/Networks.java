@@ -40,7 +40,7 @@ public record Networks(
                 new PythonModels(Interpreter.DEFAULT, runtime.cache(), Optional.empty()));
     }
 
-    /** The same for a process that is set up to run detectors in Python. */
+    /** The networks of a process that is set up to run detectors in Python. */
     public static Networks of(
             ModelRuntime runtime, List<Trainable> architectures, FileSystem files, PythonModels python) {
         ObjectnessNetwork objectness = new ObjectnessNetwork(runtime);

@@ -33,7 +33,7 @@ public interface Proposer {
         /** Optical flow at the size that the settings name, of which only the stored grid is used. */
         FAST_FLOW,
         FLOW,
-        /** The same, estimated to both sides whatever that costs. Going there and back tells motion from occlusion and noise. */
+        /** Optical flow that is estimated in both directions, whatever that costs. Going there and back tells motion from occlusion and noise. */
         TWO_WAY_FLOW
     }
 

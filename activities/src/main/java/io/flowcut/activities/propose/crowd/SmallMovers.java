@@ -49,7 +49,7 @@ final class SmallMovers {
             return List.of();
         }
         FrameSize size = frame.size().within(LONGEST_SIDE);
-        try (Mat own = PlaneFilter.picture(frame, size.width(), size.height());
+        try (Mat own = PlaneFilter.image(frame, size.width(), size.height());
                 Mat change = unexplained(own, neighbours.get(0));
                 Mat noise = new Mat();
                 Mat ratio = new Mat();
@@ -76,7 +76,7 @@ final class SmallMovers {
 
     /** How far each pixel lies outside the colours within one pixel of its place in another frame; 0 where it has no place there. */
     private static Mat unexplained(Mat own, Neighbour other) {
-        try (Mat image = PlaneFilter.picture(other.image(), own.cols(), own.rows());
+        try (Mat image = PlaneFilter.image(other.image(), own.cols(), own.rows());
                 Mat places = backgroundPlaces(other.flow(), own.cols(), own.rows());
                 Mat warped = own.clone();
                 Mat above = new Mat();

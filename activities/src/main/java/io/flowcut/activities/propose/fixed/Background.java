@@ -56,7 +56,7 @@ record Background(PlanarImage image, List<Blob> resting, boolean plain) {
         return image;
     }
 
-    /** The same with more objects painted over. */
+    /** This background with more objects painted over. */
     Background without(List<Blob> objects, Levels levels) {
         if (objects.isEmpty()) {
             return this;

@@ -21,7 +21,7 @@ final class ChangedRegion {
     /** Limbs thinner than this share of their body are left out. They would join neighbours, and they come and go with the light. */
     private static final double THIN = 0.2;
 
-    /** The same for those that are longer than their body, such as a tail or a cable. */
+    /** The share below which a limb counts as thin if it is longer than its body, such as a tail or a cable. */
     private static final double THIN_IF_LONG = 0.35;
 
     /** Holes below this share of a blob are spots of the ground's colour. Larger ones lie between objects. */

@@ -32,7 +32,7 @@ record PlanarImage(List<Plane> planes) {
     static PlanarImage of(RgbImage image, FrameSize size, boolean grey) {
         loadOpenCv();
         List<Plane> planes = new ArrayList<>();
-        try (Mat colours = PlaneFilter.picture(image, size.width(), size.height());
+        try (Mat colours = PlaneFilter.image(image, size.width(), size.height());
                 Mat plane = new Mat()) {
             for (int channel : grey ? List.of(1) : List.of(0, 1, 2)) {
                 opencv_core.extractChannel(colours, plane, channel);
@@ -42,7 +42,7 @@ record PlanarImage(List<Plane> planes) {
         return new PlanarImage(planes);
     }
 
-    /** The same for a frame of a video, of which only the channels that are needed are read. */
+    /** A frame of a video, of which only the channels that are needed are read. */
     static PlanarImage of(FrameSource frames, int index, FrameSize size, boolean grey) {
         loadOpenCv();
         return grey ? new PlanarImage(List.of(frames.green(index).reduced(size))) : of(frames.read(index), size, grey);
@@ -118,7 +118,7 @@ record PlanarImage(List<Plane> planes) {
                 .max();
     }
 
-    /** The same after smoothing both, in which their noise cancels. */
+    /** The difference of each pixel after smoothing both images, in which their noise cancels. */
     Plane smoothDifference(PlanarImage other) {
         return map(Plane::smoothed).difference(other.map(Plane::smoothed));
     }
@@ -128,12 +128,12 @@ record PlanarImage(List<Plane> planes) {
         return map(plane -> plane.smoothed().edges(1)).max();
     }
 
-    /** The same with the pixels of another image inside a mask. */
+    /** This image with the pixels of another image inside a mask. */
     PlanarImage with(PlanarImage other, Plane mask) {
         return byChannel(channel -> plane(channel).with(other.plane(channel), mask));
     }
 
-    /** The same with a blend of the surroundings inside a mask. */
+    /** This image with a blend of the surroundings inside a mask. */
     PlanarImage inpainted(Plane mask) {
         byte[] pixels = new byte[CHANNELS * mask.values().length];
         for (int channel = 0; channel < CHANNELS; channel++) {

@@ -52,7 +52,7 @@ public final class Background {
     public final int width;
     public final int height;
     /** The images of the shot in Lab, 3 bytes a pixel. */
-    final List<byte[]> pictures = new ArrayList<>();
+    final List<byte[]> images = new ArrayList<>();
     /** Of every sixth image the least and the greatest values around each pixel: the camera is not known to a pixel. */
     private final List<byte[]> least = new ArrayList<>();
 
@@ -65,17 +65,17 @@ public final class Background {
 
     /** Adds the next frame of the shot. */
     public void add(RgbImage frame) {
-        try (Mat picture = PlaneFilter.downsample(frame, new FrameSize(width, height));
+        try (Mat image = PlaneFilter.downsample(frame, new FrameSize(width, height));
                 Mat around = new Mat();
                 Mat square = new Mat()) {
-            opencv_imgproc.cvtColor(picture, picture, opencv_imgproc.COLOR_RGB2Lab);
-            if (pictures.size() % EVERY == 0) {
-                opencv_imgproc.erode(picture, around, square);
+            opencv_imgproc.cvtColor(image, image, opencv_imgproc.COLOR_RGB2Lab);
+            if (images.size() % EVERY == 0) {
+                opencv_imgproc.erode(image, around, square);
                 least.add(PlaneFilter.bytes(around));
-                opencv_imgproc.dilate(picture, around, square);
+                opencv_imgproc.dilate(image, around, square);
                 greatest.add(PlaneFilter.bytes(around));
             }
-            pictures.add(PlaneFilter.bytes(picture));
+            images.add(PlaneFilter.bytes(image));
         }
     }
 
@@ -119,7 +119,7 @@ public final class Background {
         return steps(frame, other, evidence).map(steps -> {
             Homography way = steps.stream().reduce(Homography.IDENTITY, (sofar, next) -> next.after(sofar));
             Homography map = new Homography(new double[] {1, 0, -0.5, 0, 1, -0.5, 0, 0, 1}).after(inPixels(way, grid));
-            return PlaneFilter.difference(pictures.get(frame), pictures.get(other), map.values(), width, height);
+            return PlaneFilter.difference(images.get(frame), images.get(other), map.values(), width, height);
         });
     }
 
@@ -146,7 +146,7 @@ public final class Background {
     /** Compares a frame with every other sixth one that is near enough. */
     private Likenesses compare(
             int frame, float[][] objects, List<Evidence> evidence, FlowField grid, IntFunction<float[]> usualOfKey) {
-        byte[] picture = pictures.get(frame);
+        byte[] image = images.get(frame);
         float[] usual = new float[width * height];
         int[] places = new int[width * height];
         float[] sum = new float[width * height];
@@ -170,7 +170,7 @@ public final class Background {
                 if (place >= 0 && there[place] < 0.5f) {
                     float weight = 1 - 2 * there[place];
                     ground[i] += weight;
-                    sum[i] += weight * likeness(picture, i, low, high, place);
+                    sum[i] += weight * likeness(image, i, low, high, place);
                     usual[i] += weight * usualThere[place];
                 }
             }
@@ -183,12 +183,12 @@ public final class Background {
         return new Likenesses(sum, usual, ground);
     }
 
-    private static float likeness(byte[] picture, int pixel, byte[] low, byte[] high, int place) {
+    private static float likeness(byte[] image, int pixel, byte[] low, byte[] high, int place) {
         int i = 3 * pixel;
         int j = 3 * place;
-        float square = LIGHTNESS * beyond(picture[i], low[j], high[j])
-                + beyond(picture[i + 1], low[j + 1], high[j + 1])
-                + beyond(picture[i + 2], low[j + 2], high[j + 2]);
+        float square = LIGHTNESS * beyond(image[i], low[j], high[j])
+                + beyond(image[i + 1], low[j + 1], high[j + 1])
+                + beyond(image[i + 2], low[j + 2], high[j + 2]);
         return LIKENESS[Math.min(LIKENESS.length - 1, (int) square)];
     }
 

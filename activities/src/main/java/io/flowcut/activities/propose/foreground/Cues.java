@@ -40,7 +40,7 @@ final class Cues {
         this.shot = shot;
         grid = shot.flows().get(0).forward().orElseThrow();
         along = new AlongFlow(shot.flows());
-        colours = new ShotColours(shot.background().pictures, shot.objects(), shot.width(), shot.height());
+        colours = new ShotColours(shot.background().images, shot.objects(), shot.width(), shot.height());
         objectness = along.carry(t -> onGrid(shot.scores().tokens().get(t).objectness()), OBJECTNESS_FADING, 1);
         IntFunction<float[]> found =
                 t -> PlaneFilter.resize(shot.objects()[t], shot.width(), shot.height(), 1, grid.width(), grid.height());
@@ -92,11 +92,11 @@ final class Cues {
         for (int away : BESIDE) {
             planes.addAll(differences(frame, away));
         }
-        byte[] picture = shot.background().pictures.get(frame);
+        byte[] image = shot.background().images.get(frame);
         for (int channel = 0; channel < LEVELS.length; channel++) {
-            float[] plane = new float[picture.length / 3];
+            float[] plane = new float[image.length / 3];
             for (int i = 0; i < plane.length; i++) {
-                plane[i] = (picture[3 * i + channel] & 0xff) - 128;
+                plane[i] = (image[3 * i + channel] & 0xff) - 128;
             }
             planes.add(scaled(plane, 1 / LEVELS[channel], 0));
         }

@@ -25,18 +25,18 @@ public record MovingTokens(int rows, int columns, float[] values) {
     /** Those of each frame of a chunk, from its {@link CoarseFlow} with fields to both sides, and its {@link FrameTokens}. */
     public static List<MovingTokens> of(Records flow, Records tokens, int frames) {
         List<FlowPair> flows = new ArrayList<>(frames);
-        List<FrameTokens> pictures = new ArrayList<>(frames);
+        List<FrameTokens> images = new ArrayList<>(frames);
         ShotChanges changes = new ShotChanges();
         for (int t = 0; t < frames; t++) {
             flows.add(CoarseFlow.decode(flow.next()).flow());
-            pictures.add(FrameTokens.decode(tokens.next()));
-            changes.add(flows.get(t), pictures.get(t));
+            images.add(FrameTokens.decode(tokens.next()));
+            changes.add(flows.get(t), images.get(t));
         }
         List<Integer> shots = changes.finish();
         List<MovingTokens> moving = new ArrayList<>(frames);
         for (int index = 0; index < shots.size(); index++) {
             FrameRange shot = PartWriter.shot(shots, index, frames);
-            List<FrameTokens> own = pictures.subList(shot.first(), shot.end());
+            List<FrameTokens> own = images.subList(shot.first(), shot.end());
             Optional<TokenScores> scores =
                     TokenScores.of(flows.subList(shot.first(), shot.end()), own, InstancesConfig.DEFAULT, () -> {});
             for (int t = 0; t < own.size(); t++) {

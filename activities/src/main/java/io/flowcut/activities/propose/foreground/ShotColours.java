@@ -20,13 +20,13 @@ final class ShotColours {
     /** Pixels of a colour that say nothing yet. */
     private static final float FEW = 5;
 
-    private final List<byte[]> pictures;
+    private final List<byte[]> images;
     /** By frame: how many pixels around objects have each colour, then how many inside of them. */
     private final int[][] counts;
 
     /** The images are in Lab, and a pixel of {@code objects} above 0.5 is an object. */
-    ShotColours(List<byte[]> pictures, float[][] objects, int width, int height) {
-        this.pictures = pictures;
+    ShotColours(List<byte[]> images, float[][] objects, int width, int height) {
+        this.images = images;
         counts = new int[objects.length][2 * BINS];
         float[] inside = new float[width * height];
         for (int t = 0; t < objects.length; t++) {
@@ -36,15 +36,15 @@ final class ShotColours {
             float[] around = PlaneFilter.blur(inside, width, height, 1, AROUND);
             for (int i = 0; i < inside.length; i++) {
                 if (inside[i] + around[i] > NEAR) {
-                    counts[t][(inside[i] > 0 ? BINS : 0) + bin(pictures.get(t), i)]++;
+                    counts[t][(inside[i] > 0 ? BINS : 0) + bin(images.get(t), i)]++;
                 }
             }
         }
     }
 
-    private static int bin(byte[] picture, int pixel) {
-        int light = (picture[3 * pixel] & 0xff) * STEPS / 256;
-        return (light * STEPS + step(picture[3 * pixel + 1])) * STEPS + step(picture[3 * pixel + 2]);
+    private static int bin(byte[] image, int pixel) {
+        int light = (image[3 * pixel] & 0xff) * STEPS / 256;
+        return (light * STEPS + step(image[3 * pixel + 1])) * STEPS + step(image[3 * pixel + 2]);
     }
 
     private static int step(byte chroma) {
@@ -59,10 +59,10 @@ final class ShotColours {
                 near[i] += counts[t][i];
             }
         }
-        byte[] picture = pictures.get(frame);
-        float[] says = new float[picture.length / 3];
+        byte[] image = images.get(frame);
+        float[] says = new float[image.length / 3];
         for (int i = 0; i < says.length; i++) {
-            int bin = bin(picture, i);
+            int bin = bin(image, i);
             says[i] = (near[BINS + bin] - near[bin]) / (near[BINS + bin] + near[bin] + FEW);
         }
         return says;

@@ -27,7 +27,7 @@ public record TokenScores(List<FrameTokens> tokens, List<Evidence> evidence, flo
      */
     private static final double LEAST_BORDER = 0.4;
     /**
-     * The same as a multiple of the lower quartile of all values, which the background has. Where the flow cannot follow a fast object, there is too little
+     * The least value of an object as a multiple of the lower quartile of all values, which the background has. Where the flow cannot follow a fast object, there is too little
      * evidence for two classes, and Otsu's threshold would divide the background.
      */
     private static final double ABOVE_BACKGROUND = 2;

@@ -25,7 +25,7 @@ final class CarriedBoxes {
 
     private final Schedule schedule;
     private final VideoMotion motions;
-    private final Map<Integer, List<Schedule.Leg>> byFirstFrame;
+    private final Map<Integer, List<Schedule.Span>> byFirstFrame;
     private final NavigableMap<Integer, Motion> window = new TreeMap<>();
     private final Map<Integer, List<FrameObject>> boxes = new HashMap<>();
     private int read;
@@ -34,38 +34,38 @@ final class CarriedBoxes {
     CarriedBoxes(Schedule schedule, VideoMotion motions) {
         this.schedule = schedule;
         this.motions = motions;
-        byFirstFrame = schedule.legs.stream()
-                .filter(leg -> leg.method() != Schedule.Method.FOLLOW)
-                .collect(Collectors.groupingBy(Schedule.Leg::first));
+        byFirstFrame = schedule.spans.stream()
+                .filter(span -> span.method() != Schedule.Method.FOLLOW)
+                .collect(Collectors.groupingBy(Schedule.Span::first));
     }
 
     /** Is asked for all frames in order. */
     List<FrameObject> at(int frame) {
         Map<Integer, List<ViewPrompts.Prompt>> given = new HashMap<>();
-        for (Schedule.Leg leg : byFirstFrame.getOrDefault(frame, List.of())) {
+        for (Schedule.Span span : byFirstFrame.getOrDefault(frame, List.of())) {
             IntFunction<List<ViewPrompts.Prompt>> prompts = at -> given.computeIfAbsent(at, schedule.prompts::at);
-            carry(leg, at -> ViewPrompts.of(leg.identity(), prompts.apply(at)).object());
+            carry(span, at -> ViewPrompts.of(span.identity(), prompts.apply(at)).object());
         }
         return Objects.requireNonNullElse(boxes.remove(frame), List.of());
     }
 
-    private void carry(Schedule.Leg leg, IntFunction<FrameObject> promptAt) {
-        boolean between = leg.method() == Schedule.Method.INTERPOLATE;
-        List<Motion> motion = motion(leg.first(), leg.end() + (between ? 1 : 0));
-        FrameObject object = promptAt.apply(leg.from());
+    private void carry(Schedule.Span span, IntFunction<FrameObject> promptAt) {
+        boolean between = span.method() == Schedule.Method.INTERPOLATE;
+        List<Motion> motion = motion(span.first(), span.end() + (between ? 1 : 0));
+        FrameObject object = promptAt.apply(span.from());
         int width = object.mask().width();
         int height = object.mask().height();
         Box from = object.mask().box();
-        Box to = between ? promptAt.apply(leg.end()).mask().box() : from;
+        Box to = between ? promptAt.apply(span.end()).mask().box() : from;
         double[][] path =
-                between ? shake(from, motion, width) : FlowPath.of(middle(from), motion, width, leg.isForward());
-        for (int frame = leg.first(); frame < leg.end(); frame++) {
-            int step = frame - leg.first();
+                between ? shake(from, motion, width) : FlowPath.of(middle(from), motion, width, span.isForward());
+        for (int frame = span.first(); frame < span.end(); frame++) {
+            int step = frame - span.first();
             double share = between ? (double) step / (motion.size() - 1) : 0;
             Box box = from.towards(to, share)
                     .moved((int) Math.round(path[step][0]), (int) Math.round(path[step][1]))
                     .within(new Box(0, 0, width, height));
-            if (frame != leg.from() && schedule.keyFrames.get(frame) && box.area() > 0) {
+            if (frame != span.from() && schedule.keyFrames.get(frame) && box.area() > 0) {
                 boxes.computeIfAbsent(frame, none -> new ArrayList<>())
                         .add(FrameObject.ofBox(box, width, height, ViewPrompts.ROUGH_BOX)
                                 .with(object.identity(), object.category(), null));

@@ -10,7 +10,7 @@ import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Identity;
 import io.flowcut.activities.objects.KeyFrameCodec;
-import io.flowcut.activities.propose.prompts.Schedule.Leg;
+import io.flowcut.activities.propose.prompts.Schedule.Span;
 import io.flowcut.activities.segment.sam.PromptFollower;
 import io.flowcut.activities.segment.sam.PromptFollower.Seed;
 import io.flowcut.activities.segment.sam.SamQuality;
@@ -65,7 +65,7 @@ final class FollowedMasks {
 
     /** The records of the parts that have masks, by their first frames. */
     private final Map<Integer, List<Stored>> stored = new HashMap<>();
-    /** Where the object of a leg was seen last, on the way so far. */
+    /** Where the object of a span was seen last, on the way so far. */
     private final Map<Integer, Seed> recent = new HashMap<>();
 
     private final Map<Integer, List<FrameObject>> loaded = new HashMap<>();
@@ -100,17 +100,17 @@ final class FollowedMasks {
         for (boolean forward : new boolean[] {true, false}) {
             for (int i = 0; i < parts.size(); i++) {
                 FrameRange part = parts.get(forward ? i : parts.size() - 1 - i);
-                List<Leg> legs = schedule.legs.stream()
-                        .filter(leg -> leg.method() == Schedule.Method.FOLLOW && leg.isForward() == forward)
-                        .filter(leg -> hasWork(leg, part)
-                                && missed(leg, part)
+                List<Span> spans = schedule.spans.stream()
+                        .filter(span -> span.method() == Schedule.Method.FOLLOW && span.isForward() == forward)
+                        .filter(span -> hasWork(span, part)
+                                && missed(span, part)
                                         < proposer.segmenter().quality().patience())
                         .toList();
-                if (!legs.isEmpty()) {
+                if (!spans.isEmpty()) {
                     Stored own = new Stored(
                             key.input(forward ? "forward" : "backward").frames(part), part);
                     Function<IntConsumer, List<byte[]>> step =
-                            alive -> follow(part, legs, forward, () -> alive.accept(0));
+                            alive -> follow(part, spans, forward, () -> alive.accept(0));
                     seconds += host.runner()
                             .runWhole(own.key, part, BYTES, "calls of the network", step, host.store(), progress)
                             .seconds();
@@ -125,35 +125,35 @@ final class FollowedMasks {
         return seconds;
     }
 
-    /** A leg that only touches a part has none, unless its points need their mask. */
-    private boolean hasWork(Leg leg, FrameRange part) {
-        int shared = Math.min(leg.end(), part.end()) - Math.max(leg.first(), part.first());
-        return shared > 1 || (shared == 1 && leg.from() == leg.last());
+    /** A span that only touches a part has none, unless its points need their mask. */
+    private boolean hasWork(Span span, FrameRange part) {
+        int shared = Math.min(span.end(), part.end()) - Math.max(span.first(), part.first());
+        return shared > 1 || (shared == 1 && span.from() == span.last());
     }
 
-    /** The key frames up to a part in which the object of a leg was looked for in vain. */
-    private int missed(Leg leg, FrameRange part) {
-        Seed last = recent.get(leg.number());
-        int seen = last == null ? leg.from() : last.frame();
-        int first = leg.isForward() ? seen + 1 : part.end() - 1;
-        int end = leg.isForward() ? part.first() + 1 : seen;
+    /** The key frames up to a part in which the object of a span was looked for in vain. */
+    private int missed(Span span, FrameRange part) {
+        Seed last = recent.get(span.number());
+        int seen = last == null ? span.from() : last.frame();
+        int first = span.isForward() ? seen + 1 : part.end() - 1;
+        int end = span.isForward() ? part.first() + 1 : seen;
         return first < end ? schedule.keyFrames.get(first, end).cardinality() : 0;
     }
 
-    /** Hands over each mask of a part with the number of its leg. */
+    /** Hands over each mask of a part with the number of its span. */
     private void read(Stored own, BiConsumer<Integer, Seed> consumer) {
         try (Records records = Records.open(host.store(), own.key)) {
             for (int frame = own.part.first(); frame < own.part.end(); frame++) {
                 Optional<FrameObjects> found = CODEC.decode(records.next());
                 for (FrameObject object : found.map(FrameObjects::objects).orElse(List.of())) {
-                    int leg = Objects.requireNonNull(object.identity()).number();
-                    consumer.accept(leg, new Seed(frame, object, List.of()));
+                    int span = Objects.requireNonNull(object.identity()).number();
+                    consumer.accept(span, new Seed(frame, object, List.of()));
                 }
             }
         }
     }
 
-    private List<byte[]> follow(FrameRange part, List<Leg> legs, boolean forward, Runnable alive) {
+    private List<byte[]> follow(FrameRange part, List<Span> spans, boolean forward, Runnable alive) {
         List<Integer> keys = IntStream.range(part.first(), part.end())
                 .filter(schedule.keyFrames::get)
                 .boxed()
@@ -170,7 +170,7 @@ final class FollowedMasks {
             IntStream.range(1, keys.size())
                     .flatMap(i -> IntStream.rangeClosed(0, PromptFollower.STEPS)
                             .map(steps -> PromptFollower.between(keys.get(i - 1), keys.get(i), steps)))
-                    .filter(frame -> legs.stream().anyMatch(leg -> leg.first() <= frame && frame < leg.end()))
+                    .filter(frame -> spans.stream().anyMatch(span -> span.first() <= frame && frame < span.end()))
                     .sorted()
                     .distinct()
                     .forEachOrdered(frame -> images.put(frame, read.apply(frame)));
@@ -184,8 +184,8 @@ final class FollowedMasks {
                         found.putAll(follower.advance(keys.get(i - 1), frame));
                     }
                     boolean start = i == 0;
-                    List<Leg> beginning = legs.stream()
-                            .filter(leg -> leg.from() == frame || (start && leg.from() < frame == forward))
+                    List<Span> beginning = spans.stream()
+                            .filter(span -> span.from() == frame || (start && span.from() < frame == forward))
                             .toList();
                     found.computeIfAbsent(frame, none -> new TreeMap<>())
                             .putAll(begin(follower, beginning, frame, part));
@@ -199,50 +199,50 @@ final class FollowedMasks {
     }
 
     /** Returns the masks that points have got in this frame. */
-    private Map<Integer, FrameObject> begin(PromptFollower follower, List<Leg> legs, int frame, FrameRange part) {
+    private Map<Integer, FrameObject> begin(PromptFollower follower, List<Span> spans, int frame, FrameRange part) {
         List<Seed> seeds = new ArrayList<>();
-        for (Leg leg : legs) {
-            ViewPrompts.Prompt prompt = prompt(leg);
-            seeds.add(new Seed(leg.from(), prompt.object().resized(width, height), prompt.points()));
+        for (Span span : spans) {
+            ViewPrompts.Prompt prompt = prompt(span);
+            seeds.add(new Seed(span.from(), prompt.object().resized(width, height), prompt.points()));
         }
         // Objects whose masks are of one frame share its crops.
         Map<Integer, List<Box>> boxes = new TreeMap<>();
-        Stream<Seed> lastSeen = legs.stream().flatMap(leg -> Stream.ofNullable(recent.get(leg.number())));
+        Stream<Seed> lastSeen = spans.stream().flatMap(span -> Stream.ofNullable(recent.get(span.number())));
         for (Seed seed : Stream.concat(seeds.stream(), lastSeen).toList()) {
             Box box = seed.object().mask().box();
             boxes.computeIfAbsent(seed.frame(), none -> new ArrayList<>()).add(box);
         }
         boxes.forEach(follower::share);
         Map<Integer, FrameObject> masks = new TreeMap<>();
-        for (int i = 0; i < legs.size(); i++) {
-            Leg leg = legs.get(i);
+        for (int i = 0; i < spans.size(); i++) {
+            Span span = spans.get(i);
             Seed seed = seeds.get(i);
-            Optional<Seed> last = Optional.ofNullable(recent.get(leg.number()));
-            follower.begin(leg.number(), seed, new FrameRange(leg.first(), leg.end()), last, missed(leg, part))
+            Optional<Seed> last = Optional.ofNullable(recent.get(span.number()));
+            follower.begin(span.number(), seed, new FrameRange(span.first(), span.end()), last, missed(span, part))
                     .filter(mask -> seed.frame() == frame && !seed.points().isEmpty())
-                    .ifPresent(mask -> masks.put(leg.number(), mask));
+                    .ifPresent(mask -> masks.put(span.number(), mask));
         }
         return masks;
     }
 
-    /** Each object has the number of its leg as its identity. */
+    /** Each object has the number of its span as its identity. */
     private FrameObjects numbered(int frame, Map<Integer, FrameObject> objects) {
         List<FrameObject> numbered = new ArrayList<>();
-        objects.forEach((leg, one) -> numbered.add(one.with(new Identity(0, leg, /* whole= */ true), null, null)));
+        objects.forEach((span, one) -> numbered.add(one.with(new Identity(0, span, /* whole= */ true), null, null)));
         return new FrameObjects(frame, width, height, numbered);
     }
 
-    private ViewPrompts.Prompt prompt(Leg leg) {
-        return ViewPrompts.of(leg.identity(), schedule.prompts.at(leg.from()));
+    private ViewPrompts.Prompt prompt(Span span) {
+        return ViewPrompts.of(span.identity(), schedule.prompts.at(span.from()));
     }
 
     /** Is asked for all frames in order, after {@link #process}. */
     List<FrameObject> at(int frame) {
-        Map<Leg, ViewPrompts.Prompt> given = new HashMap<>();
+        Map<Span, ViewPrompts.Prompt> given = new HashMap<>();
         VideoInfo worked = schedule.prompts.worked;
         for (Stored own : stored.getOrDefault(frame, List.of())) {
             read(own, (number, seen) -> {
-                ViewPrompts.Prompt prompt = given.computeIfAbsent(schedule.legs.get(number), this::prompt);
+                ViewPrompts.Prompt prompt = given.computeIfAbsent(schedule.spans.get(number), this::prompt);
                 FrameObject found = seen.object().resized(worked.width(), worked.height());
                 FrameObject object = new FrameObject(found.mask(), Math.min(BEST_SCORE, found.score()))
                         .with(prompt.identity(), prompt.object().category(), null);

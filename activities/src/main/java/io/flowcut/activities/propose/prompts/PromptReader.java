@@ -64,7 +64,7 @@ public final class PromptReader {
     }
 
     /**
-     * The same videos with their prompts.
+     * Returns the videos with their prompts.
      *
      * @param own what a manifest names for single videos, by their ids; the others get what the settings name
      * @throws FlowCutException of type BadInput when labels are malformed, or fit none of their videos

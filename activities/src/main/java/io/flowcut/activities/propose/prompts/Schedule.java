@@ -36,13 +36,13 @@ final class Schedule {
 
     private final IntToDoubleFunction seconds;
     final ViewPrompts prompts;
-    final List<Leg> legs = new ArrayList<>();
+    final List<Span> spans = new ArrayList<>();
     final BitSet keyFrames = new BitSet();
 
     /** The last prompt of each object that may still be visible. */
     private final Map<Identity, End> open = new LinkedHashMap<>();
 
-    /** How an object gets through the frames of a leg. */
+    /** How an object gets through the frames of a span. */
     enum Method {
         /** Its box goes towards its prompt in the frame after the last one. */
         INTERPOLATE,
@@ -53,10 +53,10 @@ final class Schedule {
     /**
      * The frames on one side of a prompt.
      *
-     * @param number its place among all legs
-     * @param last before {@code from} for a leg back in time; the same for points that only need their mask
+     * @param number its place among all spans
+     * @param last before {@code from} for a span back in time; the same for points that only need their mask
      */
-    record Leg(int number, Identity identity, int from, int last, Method method) {
+    record Span(int number, Identity identity, int from, int last, Method method) {
         int first() {
             return Math.min(from, last);
         }
@@ -160,14 +160,16 @@ final class Schedule {
 
     private void add(End end, int last, Method method) {
         if (last != end.frame() || end.points()) {
-            legs.add(new Leg(legs.size(), end.identity(), end.frame(), last, method));
+            spans.add(new Span(spans.size(), end.identity(), end.frame(), last, method));
         }
     }
 
     /** Evenly between the frames with labels and the ends of the shots. */
     private void spreadKeyFrames() {
         BitSet followed = new BitSet();
-        legs.stream().filter(leg -> leg.method() == Method.FOLLOW).forEach(leg -> followed.set(leg.first(), leg.end()));
+        spans.stream()
+                .filter(span -> span.method() == Method.FOLLOW)
+                .forEach(span -> followed.set(span.first(), span.end()));
         int[] fixed = keyFrames.stream().toArray();
         for (int i = 1; i < fixed.length; i++) {
             int length = fixed[i] - fixed[i - 1];

@@ -202,7 +202,7 @@ public final class DenseCrf implements Crf {
                 .toList();
     }
 
-    /** Labels the points of a block anew; returns how many labels changed. */
+    /** Labels the points of a block again; returns how many labels changed. */
     private static int label(float[] values, int length, byte[] labels, int at) {
         int changed = 0;
         for (int i = 0; i < length; i++) {

@@ -176,7 +176,7 @@ final class PermutohedralLattice {
         }
     }
 
-    /** Blurs what was splatted, by [1/2, 1, 1/2] along each axis in turn. Slices read the result from then on, and splats begin anew. */
+    /** Blurs what was splatted, by [1/2, 1, 1/2] along each axis in turn. Slices read the result from then on, and splats begin again. */
     void blur() {
         for (int axis = 0; axis < axes; axis++) {
             kernel.blur(chains[axis], chainsEnd[axis], target);

@@ -62,7 +62,7 @@ public final class BoxSegmenter implements AutoCloseable {
     }
 
     /**
-     * The same for boxes that are known to be different objects. A pixel goes to the one that is surest of it: the box
+     * The masks of boxes that are known to be different objects. A pixel goes to the one that is surest of it: the box
      * of a hidden object also holds a part of the one in front.
      */
     public List<Rle> ofObjects(RgbImage image, List<Boxed> boxes) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Chooses among SAM's answers to the clicks in one frame. Not thread-safe. */
 final class ClickChoice {
-    /** Points of a mask that is mended which join the clicks: each prompt has so many of them, the deepest first. */
+    /** Points of a mask that is fixed which join the clicks: each prompt has so many of them, the deepest first. */
     private static final List<Integer> MASK_POINTS = List.of(0, 1, 2, 4, 7);
 
     /** Share of a mask that one negative click takes away at most; a larger answer is the whole of it. */
@@ -62,7 +62,7 @@ final class ClickChoice {
      * The object that clicks mean.
      *
      * @param box two opposite corners of a box around it, or none
-     * @param earlier the mask that they mend, which is not empty
+     * @param earlier the mask that they fix, which is not empty
      * @param choice 0 for the likeliest answer, then its alternatives in turn
      */
     Optional<SamMask> first(int frame, List<Click> clicks, List<Click> box, Optional<Rle> earlier, int choice) {
@@ -80,7 +80,7 @@ final class ClickChoice {
         return !crops.showsWell(mask.crop(), mask.mask().box());
     }
 
-    /** The same object in a crop of its own if its mask is rough. SAM has to encode that first. */
+    /** Segments an object again in a crop of its own if its mask is rough. SAM has to encode that first. */
     SamMask refined(SamMask rough, List<Click> clicks, List<Click> box) {
         if (!isRough(rough)) {
             return rough;

@@ -26,7 +26,7 @@ public final class ClickTracker implements AutoCloseable {
      * What a person did in one frame.
      *
      * @param box two opposite corners of a box around the object, or none
-     * @param earlier the mask that the clicks mend, at any size; empty for a new object
+     * @param earlier the mask that the clicks fix, at any size; empty for a new object
      * @param choice 0 for SAM's likeliest answer, then its alternatives in turn
      */
     public record Clicks(int frame, List<Click> points, List<Click> box, Optional<Rle> earlier, int choice) {

@@ -23,7 +23,7 @@ final class Crops {
     /** How many times the area of an object's own crop another one may have. */
     private static final double WIDEST = 8;
 
-    /** The same at full quality, where SAM sees five times the pixels. */
+    /** The limit of a crop's area at full quality, where SAM sees five times the pixels. */
     private static final double WIDEST_IN_FULL = 5 * WIDEST;
 
     private final SamQuality quality;

@@ -19,7 +19,7 @@ public enum SamQuality {
         return this == FULL ? Sam.TRAINED_SIDE : sam.fastSide();
     }
 
-    /** The same for a whole frame with many objects. */
+    /** The height and width at which SAM sees a whole frame with many objects. */
     int sceneSide(Sam sam) {
         return this == FULL ? Sam.TRAINED_SIDE : sam.sceneSide();
     }

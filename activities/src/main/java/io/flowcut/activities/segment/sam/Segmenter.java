@@ -16,7 +16,7 @@ interface Segmenter {
     /** What a prompt may mean: a whole object, and parts of it. */
     List<Proposal> propose(Crop crop, Prompt prompt);
 
-    /** The same for several prompts, which a GPU takes together. */
+    /** What each of several prompts may mean. A GPU takes them together. */
     default List<List<Proposal>> proposeAll(Crop crop, List<Prompt> prompts) {
         return prompts.stream().map(prompt -> propose(crop, prompt)).toList();
     }

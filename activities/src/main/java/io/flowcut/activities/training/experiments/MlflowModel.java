@@ -134,7 +134,7 @@ record MlflowModel(NetworkConfig network, RoundResult round, List<String> classe
 
     /** Content of the example: the first frame of a clip, (1, H, W, 3). */
     private static byte[] example(TrainingClip clip) {
-        List<Byte> frame = Bytes.asList(clip.pictures().rgb()).subList(0, 3 * clip.width() * clip.height());
+        List<Byte> frame = Bytes.asList(clip.images().rgb()).subList(0, 3 * clip.width() * clip.height());
         List<List<Integer>> pixels = Lists.partition(Lists.transform(frame, Byte::toUnsignedInt), 3);
         return Json.bytes(List.of(Lists.partition(pixels, clip.width())));
     }

@@ -132,7 +132,7 @@ public final class OutputOutbox implements AutoCloseable {
         return last(tags, this::isFinished);
     }
 
-    /** The same in any state. */
+    /** The last run into this folder that has these tags, in any state. */
     public Optional<LinkedRun> lastStarted(Map<String, String> tags) {
         return last(tags, key -> true);
     }
@@ -147,7 +147,7 @@ public final class OutputOutbox implements AutoCloseable {
                 .map(run -> new LinkedRun(run.getValue().name(), run.getValue().experiment(), run.getKey()));
     }
 
-    /** The same for a folder that another run starts from. That run is worth having without its link, so nothing is thrown. */
+    /** The last run into a folder that another run starts from. That run is worth having without its link, so nothing is thrown. */
     public static Optional<LinkedRun> lastRun(FileSystem files, Location folder, Map<String, String> tags) {
         try (OutputOutbox source = new OutputOutbox(files, folder)) {
             return source.lastRun(tags);

@@ -76,7 +76,7 @@ record TrainingEvents(
 
     /**
      * The key of the training's run. It holds the time of the start, which the checkpoints keep. So a training that resumes or reuses them has its
-     * run again, and one that starts anew, as from other weights under the same name, has another. The workflow's id would not do, for an
+     * run again, and one that starts again, as from other weights under the same name, has another. The workflow's id would not do, for an
      * application may use one id for many requests.
      */
     String key() {

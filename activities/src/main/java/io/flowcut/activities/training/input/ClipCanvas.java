@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A clip in the making: pictures at the network's size and which object each pixel belongs to. Objects are put down from
+ * A clip in the making: images at the network's size and which object each pixel belongs to. Objects are put down from
  * the largest to the smallest, so that no pixel has two. Frames and masks are placed alike.
  */
 final class ClipCanvas {
@@ -68,23 +68,23 @@ final class ClipCanvas {
      * @param descriptors what each of them shows; empty where no network asks for it
      * @param ignored the pixels of the video that were not looked at; null where there are none
      */
-    record Pictures(
+    record Images(
             List<RgbImage> frames,
             List<PatchDescriptors> descriptors,
             @Nullable Rle ignored) {}
 
-    /** Puts down the pictures and, of each object, its mask; what a placement leaves empty is grey. */
-    void place(Pictures pictures, List<SegmentObject> found, ClipPlacement placement) {
-        RgbImage first = pictures.frames().get(0);
+    /** Puts down the images and, of each object, its mask; what a placement leaves empty is grey. */
+    void place(Images images, List<SegmentObject> found, ClipPlacement placement) {
+        RgbImage first = images.frames().get(0);
         Resampler resampler = placement.resampler(first.width(), first.height(), width, height, 3);
         for (int t = 0; t < frames; t++) {
-            resampler.process(pictures.frames().get(t).pixels(), rgb, t * height * width * 3, GREY);
+            resampler.process(images.frames().get(t).pixels(), rgb, t * height * width * 3, GREY);
         }
         int columns = width / ClipFrames.CELL;
         int rows = height / ClipFrames.CELL;
-        descriptors = new byte[pictures.descriptors().size() * rows * columns * PatchDescriptors.CHANNELS];
-        for (int t = 0; t < pictures.descriptors().size(); t++) {
-            PatchDescriptors one = pictures.descriptors().get(t);
+        descriptors = new byte[images.descriptors().size() * rows * columns * PatchDescriptors.CHANNELS];
+        for (int t = 0; t < images.descriptors().size(); t++) {
+            PatchDescriptors one = images.descriptors().get(t);
             placement
                     .resampler(one.columns(), one.rows(), columns, rows, PatchDescriptors.CHANNELS)
                     .process(one.values(), descriptors, t * rows * columns * PatchDescriptors.CHANNELS, GREY);
@@ -106,8 +106,8 @@ final class ClipCanvas {
                 }
             }
         }
-        if (pictures.ignored() != null) {
-            hide(mask(Collections.nCopies(frames, pictures.ignored()), placement));
+        if (images.ignored() != null) {
+            hide(mask(Collections.nCopies(frames, images.ignored()), placement));
         }
     }
 
@@ -138,9 +138,9 @@ final class ClipCanvas {
     }
 
     /** Pastes objects of another segment over what is there. */
-    void paste(Pictures pictures, List<SegmentObject> found, ClipPlacement placement) {
+    void paste(Images images, List<SegmentObject> found, ClipPlacement placement) {
         ClipCanvas other = new ClipCanvas(frames, height, width);
-        other.place(pictures, found, placement);
+        other.place(images, found, placement);
         int base = objects.size();
         if (base + other.objects.size() > MOST_OBJECTS) {
             return;
@@ -277,11 +277,11 @@ final class ClipCanvas {
     }
 
     /**
-     * Where the pictures of a clip come to lie in the network's input; the same for all frames of the clip.
+     * Where the images of a clip come to lie in the network's input; the same for all frames of the clip.
      *
      * @param mirrored whether left and right change places
      * @param scale size relative to the input: 1 fills it, more is cropped, less leaves a border
-     * @param left where the picture's left edge lies, in widths of the input
+     * @param left where the image's left edge lies, in widths of the input
      * @param top where its upper edge lies, in heights of the input
      */
     record ClipPlacement(boolean mirrored, double scale, double left, double top) {
@@ -295,7 +295,7 @@ final class ClipCanvas {
             return new ClipPlacement(mirrored, scale, left, top);
         }
 
-        /** From a picture of one size to an input of another. */
+        /** From an image of one size to an input of another. */
         Resampler resampler(int columns, int rows, int width, int height, int channels) {
             double start = mirrored ? 1 - (1 - left) / scale : -left / scale;
             AxisTaps across = AxisTaps.of(columns, width, columns * start, columns * (start + 1 / scale), mirrored);

@@ -296,7 +296,7 @@ public final class DatasetClips implements ClipSource {
     }
 
     /** An example with its frames. */
-    private record Decoded(Example example, ClipCanvas.Pictures pictures) {}
+    private record Decoded(Example example, ClipCanvas.Images images) {}
 
     /** A part of the example at an index, or else of a random one. */
     private Decoded decoded(int index, SeededRandom random) {
@@ -304,10 +304,9 @@ public final class DatasetClips implements ClipSource {
             int drawn = draw == 0 ? index : random.integer(size());
             if (!unreadable.contains(examples.origin(drawn).videoId())) {
                 Example part = randomPart(examples.get(drawn), random).flattened();
-                Optional<ClipCanvas.Pictures> pictures =
-                        unreadable.tryReading(part.video(), () -> frames.pictures(part));
-                if (pictures.isPresent()) {
-                    return new Decoded(part, pictures.get());
+                Optional<ClipCanvas.Images> images = unreadable.tryReading(part.video(), () -> frames.images(part));
+                if (images.isPresent()) {
+                    return new Decoded(part, images.get());
                 }
             }
         }
@@ -324,7 +323,7 @@ public final class DatasetClips implements ClipSource {
         Example host = decoded.example();
         ClipCanvas canvas = new ClipCanvas(clipFrames, height, width);
         ClipPlacement placement = ClipPlacement.random(random, augmentation);
-        canvas.place(decoded.pictures(), host.objects(), placement);
+        canvas.place(decoded.images(), host.objects(), placement);
         List<VideoEvidence.Frame> evidence = dataset.evidence(host);
         canvas.mark(Lists.transform(evidence, VideoEvidence.Frame::doubtful), TrainingClip.DOUBTFUL, placement);
         canvas.mark(Lists.transform(evidence, VideoEvidence.Frame::refuted), TrainingClip.REFUTED, placement);
@@ -422,7 +421,7 @@ public final class DatasetClips implements ClipSource {
                 chosen.add(all.get(k));
             }
         }
-        canvas.paste(donor.pictures(), chosen, ClipPlacement.random(random, augmentation));
+        canvas.paste(donor.images(), chosen, ClipPlacement.random(random, augmentation));
     }
 
     @Override

@@ -90,7 +90,7 @@ public final class DatasetFrames implements AutoCloseable {
         return missing;
     }
 
-    /** A frame at its own size, which is not kept in memory. Every leg of a training asks for the same ones. */
+    /** A frame at its own size, which is not kept in memory. Every interval of a training asks for the same ones. */
     RgbImage whole(DatasetVideo video, int frame) {
         return DataWait.during(() -> fromScratch(video, frame, video.width(), video.height()));
     }
@@ -160,7 +160,7 @@ public final class DatasetFrames implements AutoCloseable {
     }
 
     /** The frames of an example, with their descriptors if the model needs them. */
-    ClipCanvas.Pictures pictures(Example example) {
+    ClipCanvas.Images images(Example example) {
         DatasetVideo video = example.video();
         List<RgbImage> images = new ArrayList<>();
         List<PatchDescriptors> descriptors = new ArrayList<>();
@@ -171,18 +171,18 @@ public final class DatasetFrames implements AutoCloseable {
                 descriptors.add(descriptors(video, frame, image));
             }
         }
-        return new ClipCanvas.Pictures(images, descriptors, video.ignored());
+        return new ClipCanvas.Images(images, descriptors, video.ignored());
     }
 
-    /** The same at exactly the size that frames are reduced to. */
+    /** The frames of an example at exactly the size that frames are reduced to. */
     public ClipFrames clip(Example example) {
-        ClipCanvas.Pictures pictures = pictures(example);
+        ClipCanvas.Images images = images(example);
         ByteArrayOutputStream rgb = new ByteArrayOutputStream();
-        for (RgbImage image : pictures.frames()) {
+        for (RgbImage image : images.frames()) {
             rgb.writeBytes(Resampler.resize(image, width, height).pixels());
         }
         ByteArrayOutputStream descriptors = new ByteArrayOutputStream();
-        pictures.descriptors().forEach(one -> descriptors.writeBytes(PropagatedFeatures.scaled(one, width, height)));
+        images.descriptors().forEach(one -> descriptors.writeBytes(PropagatedFeatures.scaled(one, width, height)));
         return new ClipFrames(rgb.toByteArray(), descriptors.toByteArray());
     }
 

@@ -23,7 +23,7 @@ public record Example(DatasetVideo video, List<Integer> frames, List<SegmentObje
     }
 
     /**
-     * The same with disjoint masks, as FlowCut's models predict them: a helmet is cut out of its person, and a pizza out of its plate. An object
+     * This example with disjoint masks, as FlowCut's models predict them: a helmet is cut out of its person, and a pizza out of its plate. An object
      * that others hide completely is left out.
      */
     public Example flattened() {

@@ -6,7 +6,7 @@ import io.flowcut.activities.training.input.DatasetFile.Span;
 import java.util.List;
 
 /**
- * Where the labels of each example lie in {@code train.json} or {@code val.json}. It is kept in the artifact store, so that only the first leg of a
+ * Where the labels of each example lie in {@code train.json} or {@code val.json}. It is kept in the artifact store, so that only the first interval of a
  * training reads the whole file.
  *
  * @param segments an {@link Entry} for each segment with objects and each background image, in the order of the file

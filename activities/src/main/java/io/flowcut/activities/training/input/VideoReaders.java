@@ -80,7 +80,7 @@ public final class VideoReaders implements AutoCloseable {
     }
 
     /**
-     * To look a probe up in S3 takes a dozen requests, and every leg would ask for every video again. So the scratch folder keeps the answer. A reader
+     * To look a probe up in S3 takes a dozen requests, and every interval would ask for every video again. So the scratch folder keeps the answer. A reader
      * still notices a video that has changed.
      */
     private VideoInfo probe(DatasetVideo video) {

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 
 /**
  * The curve of a round in the artifact store: objects of JSON lines, a point a line. Points are only ever appended; the
- * last object is written anew with them until it is full.
+ * last object is written again with them until it is full.
  */
 public final class Curve {
     /** Name of the loss, all terms weighted; each term has its own below it. */
@@ -38,7 +38,7 @@ public final class Curve {
     /** Name of the average precision over all thresholds, which models are compared by without that score. */
     public static final String AP = "val/AP";
 
-    /** Name of the time that the legs of the round have taken so far, without validations. */
+    /** Name of the time that the intervals of the round have taken so far, without validations. */
     public static final String SECONDS = "wall/seconds";
 
     /** Name of the share of that time in which they waited for data. */

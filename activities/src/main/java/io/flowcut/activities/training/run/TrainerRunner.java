@@ -26,8 +26,8 @@ import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.StepReport;
 import io.flowcut.workflows.training.TrainedModel;
-import io.flowcut.workflows.training.TrainingActivities.LegHeartbeat;
-import io.flowcut.workflows.training.TrainingActivities.LegResult;
+import io.flowcut.workflows.training.TrainingActivities.IntervalHeartbeat;
+import io.flowcut.workflows.training.TrainingActivities.IntervalResult;
 import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ public record TrainerRunner(Storage storage, PythonModels models, Duration lastS
      * @param stored is told each state that another host can go on from
      * @throws StepStoppedException when this process shall not go on but another one will
      */
-    public LegResult run(RoundRequest request, ActivityHeartbeat progress, Consumer<RoundState> stored) {
+    public IntervalResult run(RoundRequest request, ActivityHeartbeat progress, Consumer<RoundState> stored) {
         Checkpoints checkpoints = Checkpoints.ofTrainer(storage.artifacts(), request);
         RoundState from = checkpoints
                 .latest()
@@ -96,12 +96,12 @@ public record TrainerRunner(Storage storage, PythonModels models, Duration lastS
         }
     }
 
-    private static LegResult result(RoundState state) {
-        return new LegResult(state, state.best().map(TrainedModel::files), Optional.empty());
+    private static IntervalResult result(RoundState state) {
+        return new IntervalResult(state, state.best().map(TrainedModel::files), Optional.empty());
     }
 
-    private static LegHeartbeat heartbeat(RoundState stored, Optional<StepReport> report) {
-        return new LegHeartbeat(report.map(StepReport::step).orElse(0L), stored.checkpoint(), report);
+    private static IntervalHeartbeat heartbeat(RoundState stored, Optional<StepReport> report) {
+        return new IntervalHeartbeat(report.map(StepReport::step).orElse(0L), stored.checkpoint(), report);
     }
 
     /** One run of the trainer's process. A thread of its own reads the trainer's messages, so that an upload does not hold the trainer up. */

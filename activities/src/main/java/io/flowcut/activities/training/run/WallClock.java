@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The time that the legs of a round have taken, and the share of it in which they waited for data. It is begun and read by the thread that trains.
- * Each leg goes on from the last point of the curve, so that the last point tells of the whole round.
+ * The time that the intervals of a round have taken, and the share of it in which they waited for data. It is begun and read by the thread that trains.
+ * Each interval goes on from the last point of the curve, so that the last point tells of the whole round.
  */
 final class WallClock {
     private final long startNanos = System.nanoTime();

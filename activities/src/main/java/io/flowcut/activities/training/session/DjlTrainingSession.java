@@ -34,7 +34,7 @@ import java.util.SplittableRandom;
 
 /**
  * Training in DJL's PyTorch engine. Random numbers come from the seed and the number of the step, so a step depends on
- * nothing but the weights, the moments and its number; on the processor it is the same bit for bit with the same number
+ * nothing but the weights, the moments and its number; on the CPU it is the same bit for bit with the same number
  * of threads.
  */
 public final class DjlTrainingSession implements TrainingSession {
@@ -128,7 +128,7 @@ public final class DjlTrainingSession implements TrainingSession {
                 if (!lossScale.canShrink()) {
                     throw new NonFiniteLossException("step " + (step + 1) + ": the norm of the gradients is " + norm);
                 }
-                // A smaller loss scale may mend the gradients.
+                // A smaller loss scale may fix the gradients.
                 lossScale.shrink();
                 optimizer.clearGradients();
             }

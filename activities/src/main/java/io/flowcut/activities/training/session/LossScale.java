@@ -30,7 +30,7 @@ final class LossScale {
         return goodSteps;
     }
 
-    /** Whether a smaller factor may mend gradients that are not finite. */
+    /** Whether a smaller factor may fix gradients that are not finite. */
     boolean canShrink() {
         return used && value > SMALLEST;
     }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /**
  * A model in training. All that decides the steps to come is its state: the weights, the moments of the optimizer and
  * the number of steps done, which gives the rate, the random numbers and, with the clips per step, the position in the data. So a session that is saved and restored goes on as if nothing had happened: bit for bit on
- * the processor, within what the kernels of a GPU promise there. Not thread-safe, and to be used by one thread.
+ * the CPU, within what the kernels of a GPU promise there. Not thread-safe, and to be used by one thread.
  */
 public interface TrainingSession extends AutoCloseable {
     /** Optimizer steps done, from 0. */

@@ -71,7 +71,7 @@ public final class TrainingTrial implements AutoCloseable {
             try (Lease<InstanceModel> lease =
                     models.find(folder.path().toString()).open()) {
                 InstanceModel model = lease.model();
-                ClipFrames clip = clips(model.width(), model.height()).clip(0).pictures();
+                ClipFrames clip = clips(model.width(), model.height()).clip(0).images();
                 return model.predict(clip, model.width(), model.height(), /* minScore= */ 0).get(0).stream()
                         .mapToDouble(FrameObject::score)
                         .max()

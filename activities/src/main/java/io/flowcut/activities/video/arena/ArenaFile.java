@@ -191,7 +191,7 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
         return of(own(name, digest));
     }
 
-    /** The same for a video whose {@linkplain #own entry} has been looked up. */
+    /** The arena of a video whose {@linkplain #own entry} has been looked up. */
     public Arena of(Optional<OfVideo> own) {
         return own.map(OfVideo::arena).orElse(all);
     }
@@ -203,7 +203,7 @@ public record ArenaFile(Arena all, List<OfVideo> videos) {
                 .collect(Collectors.toSet());
     }
 
-    /** The same, where a video has an arena of its own, or has none any more. */
+    /** This file, changed so that a video has an arena of its own, or has none any more. */
     public ArenaFile withOwn(String name, String digest, Optional<Arena> arena) {
         List<OfVideo> changed = new ArrayList<>(videos);
         own(name, digest).ifPresent(changed::remove);

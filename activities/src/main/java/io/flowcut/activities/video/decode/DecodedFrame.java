@@ -47,7 +47,7 @@ public final class DecodedFrame implements AutoCloseable {
         return avutil.av_image_get_buffer_size(frame.format(), frame.width(), frame.height(), 1);
     }
 
-    /** The same pixels, for another owner. */
+    /** Shares the pixels with another owner. */
     public DecodedFrame shared() {
         return new DecodedFrame(avutil.av_frame_clone(frame), orientation);
     }

@@ -199,7 +199,7 @@ public final class FrameConverter implements AutoCloseable {
         return size.width() == frame.width() && size.height() == frame.height();
     }
 
-    /** The same for any frame. */
+    /** The luma and the chroma of any frame, scaled to a size with even sides. */
     byte[] scaledYuv420(AVFrame frame, FrameSize size) {
         int width = size.width();
         int height = size.height();

@@ -29,7 +29,7 @@ enum FolderImages {
 
     /** @param hasVideos whether the subfolder of a name holds frames or videos */
     static FolderImages of(FileSystem files, Location folder, FolderListing listing, Predicate<String> hasVideos) {
-        List<String> images = listing.pictures();
+        List<String> images = listing.images();
         if (images.isEmpty()) {
             return NO_FRAMES;
         }
@@ -53,7 +53,7 @@ enum FolderImages {
     /** Whether there are about as many videos with an unusual ending. One file of each ending is looked into. */
     private static boolean illustrateOtherVideos(FileSystem files, Location folder, FolderListing listing) {
         return listing.others().stream().collect(Collectors.groupingBy(InputKind::ending)).values().stream()
-                .filter(names -> listing.pictures().size() <= IMAGES_OF_A_VIDEO * names.size())
+                .filter(names -> listing.images().size() <= IMAGES_OF_A_VIDEO * names.size())
                 .map(names -> InputKind.ofContent(files, folder.resolve(names.get(0))))
                 .anyMatch(kind -> kind == InputKind.VIDEO || kind == InputKind.ANIMATION);
     }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /**
  * What lies in a folder, each list in natural order. What this program wrote is in none of them.
  *
- * @param pictures names of what looks like frames by its ending
+ * @param images names of what looks like frames by its ending
  * @param videos names of what looks like video files by its ending
  * @param folders names of the folders, whatever their ending
  * @param others names of all other files, whose content has to say what they are
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * @param outputs whether this program wrote something here
  */
 public record FolderListing(
-        List<String> pictures,
+        List<String> images,
         List<String> videos,
         List<String> folders,
         List<String> others,
@@ -60,14 +60,14 @@ public record FolderListing(
         List<String> all =
                 entries.stream().map(entry -> entry.location().name()).toList();
         Set<String> own = OwnOutputs.among(files, folder, all);
-        List<String> pictures = new ArrayList<>();
+        List<String> images = new ArrayList<>();
         List<String> videos = new ArrayList<>();
         List<String> folders = new ArrayList<>();
         List<String> others = new ArrayList<>();
         List<String> masks = new ArrayList<>();
         List<String> passedOver = new ArrayList<>();
         Collection<String> derived = MaskNames.noFrames(all);
-        Map<InputKind, List<String>> byKind = Map.of(InputKind.PICTURE, pictures, InputKind.VIDEO, videos);
+        Map<InputKind, List<String>> byKind = Map.of(InputKind.IMAGE, images, InputKind.VIDEO, videos);
         for (FileSystem.Entry entry : entries) {
             String name = entry.location().name();
             if (own.contains(name) || name.equals(OutputNames.OWN)) {
@@ -82,15 +82,15 @@ public record FolderListing(
                 list.add(name);
             }
         }
-        List.of(pictures, videos, folders, others, masks).forEach(names -> names.sort(new NaturalOrder()));
+        List.of(images, videos, folders, others, masks).forEach(names -> names.sort(new NaturalOrder()));
         boolean outputs = !own.isEmpty() || all.stream().anyMatch(OwnOutputs::isMark);
-        return new FolderListing(pictures, videos, folders, others, masks, passedOver, outputs);
+        return new FolderListing(images, videos, folders, others, masks, passedOver, outputs);
     }
 
-    /** The same as earlier releases saw it, which took masks for frames. */
+    /** This listing as earlier releases saw it, which took masks for frames. */
     public FolderListing withMasks() {
         return new FolderListing(
-                withMasks(pictures, InputKind.PICTURE),
+                withMasks(images, InputKind.IMAGE),
                 videos,
                 folders,
                 withMasks(others, InputKind.OTHER),
@@ -105,10 +105,10 @@ public record FolderListing(
                 .toList();
     }
 
-    /** The same without the names of all frames, for who only asks whether there are any. */
+    /** This listing without the names of all frames, for a caller that only asks whether there are any. */
     FolderListing withFirstFrameOnly() {
         return new FolderListing(
-                pictures.stream().limit(1).toList(), videos, folders, others, masks, passedOver, outputs);
+                images.stream().limit(1).toList(), videos, folders, others, masks, passedOver, outputs);
     }
 
     /** The first names of many, for a message. */
@@ -119,22 +119,22 @@ public record FolderListing(
 
     /** The frames of a folder that is one video: its JPEG and PNG files, or else all other images. */
     public List<String> frames(FileSystem files, Location folder, StepProgress progress) {
-        if (!pictures.isEmpty()) {
-            return pictures;
+        if (!images.isEmpty()) {
+            return images;
         }
         return byContent(files, folder, progress).frames();
     }
 
     /** Files that their content says to be images or videos, and those that are neither. */
     record ByContent(
-            List<String> pictures,
+            List<String> images,
             List<String> animations,
             List<String> videos,
             List<String> fragments,
             List<String> rest) {
         /** Labels of earlier releases have the first frame of each animation. */
         List<String> frames() {
-            return Stream.concat(pictures.stream(), animations.stream())
+            return Stream.concat(images.stream(), animations.stream())
                     .sorted(new NaturalOrder())
                     .toList();
         }
@@ -157,7 +157,7 @@ public record FolderListing(
                     name -> kinds.put(name, InputKind.ofContent(files, folder.resolve(name))));
             for (String name : names) {
                 switch (worthALook.test(name) ? kinds.getOrDefault(name, InputKind.OTHER) : InputKind.OTHER) {
-                    case PICTURE -> found.pictures.add(name);
+                    case IMAGE -> found.images.add(name);
                     case ANIMATION -> found.animations.add(name);
                     case VIDEO -> found.videos.add(name);
                     case FRAGMENT -> found.fragments.add(name);

@@ -148,7 +148,7 @@ final class FolderScan {
             FolderImages images = FolderImages.of(
                     files, folder, listing, name -> !isMaskFolder(name) && hasVideos(folder.resolve(name)));
             Optional<Series> series = images == FolderImages.FRAMES || images == FolderImages.FRAMES_AND_VIDEOS
-                    ? Series.among(listing.pictures())
+                    ? Series.among(listing.images())
                     : Optional.empty();
             return new Listed(
                     real, images == FolderImages.FRAMES ? listing.withFirstFrameOnly() : listing, images, series);
@@ -157,7 +157,7 @@ final class FolderScan {
 
     private boolean hasVideos(Location folder) {
         return withListing(
-                folder, inner -> !inner.pictures().isEmpty() || !inner.videos().isEmpty());
+                folder, inner -> !inner.images().isEmpty() || !inner.videos().isEmpty());
     }
 
     private <T> T withListing(Location folder, Function<FolderListing, T> reader) {
@@ -208,8 +208,8 @@ final class FolderScan {
 
     private void visitMany(Location folder, FolderListing listing) {
         FolderListing.ByContent others = listing.byContent(files, folder, progress);
-        boolean hasFrames = !listing.pictures().isEmpty()
-                || !others.pictures().isEmpty()
+        boolean hasFrames = !listing.images().isEmpty()
+                || !others.images().isEmpty()
                 || listing.folders().stream().anyMatch(FolderScan::isFrameFolder);
         List<String> members = new ArrayList<>(listing.videos());
         for (String name : listing.folders()) {
@@ -241,8 +241,8 @@ final class FolderScan {
             searched.finished(0);
         }
         if (videos() == before
-                && listing.pictures().isEmpty()
-                && others.pictures().size() > others.animations().size()) {
+                && listing.images().isEmpty()
+                && others.images().size() > others.animations().size()) {
             later.add(frames(folder, Series.among(others.frames())));
         } else {
             others.animations()
@@ -250,7 +250,7 @@ final class FolderScan {
             account.add(
                     folder,
                     Reason.besideVideos,
-                    others.pictures().stream()
+                    others.images().stream()
                             .filter(name -> !sets.has(folder.resolve(name)))
                             .toList());
         }
@@ -294,7 +294,7 @@ final class FolderScan {
             return;
         }
         List<String> rest = new ArrayList<>();
-        for (String name : listed.listing().pictures()) {
+        for (String name : listed.listing().images()) {
             if (listed.images() == FolderImages.ANIMATIONS && InputKind.isAnimatedPng(files, folder.resolve(name))) {
                 later.add(Candidate.at(folder.resolve(name), Location.stem(name), input));
             } else {

@@ -51,7 +51,7 @@ final class InputAccount {
         return all;
     }
 
-    /** The same for a relative and an absolute path. */
+    /** A key that is equal for the relative and the absolute path of a folder. */
     private static String key(Location folder) {
         return String.join("/", folder.names());
     }

@@ -25,7 +25,7 @@ import org.bytedeco.javacpp.IntPointer;
 
 /** What a file is. The usual endings say it at once; any other file is told by what it begins with, which FFmpeg knows. */
 enum InputKind {
-    PICTURE(Set.of("jpg", "jpeg", "png")),
+    IMAGE(Set.of("jpg", "jpeg", "png")),
     VIDEO(Set.of("mp4", "avi", "mov", "mkv", "webm", "m4v")),
     /** An animated WebP file. */
     ANIMATION(Set.of()),
@@ -97,7 +97,7 @@ enum InputKind {
         if (Tiff.begins(head)) {
             var entry = files.stat(file).orElseThrow(() -> FlowCutException.badInput(file, "no such file"));
             try (Tiff tiff = Tiff.of(files, entry)) {
-                return TiffStack.isStack(tiff) ? VIDEO : PICTURE;
+                return TiffStack.isStack(tiff) ? VIDEO : IMAGE;
             }
         }
         if (Fragments.isFragment(head)) {
@@ -105,7 +105,7 @@ enum InputKind {
         }
         String format = head.length == 0 ? "" : format(head);
         if (IMAGE_FORMATS.contains(format)) {
-            return PICTURE;
+            return IMAGE;
         }
         boolean video = VideoContainer.isKnown(format)
                 && file.path().map(VideoContainer::holdsVideo).orElseGet(() -> !SOUND.contains(ending(file.name())));

@@ -349,7 +349,7 @@ public final class InputResolver {
         switch (isList(place) ? InputKind.MANIFEST : InputKind.of(storage.files(), place)) {
             case VIDEO, ANIMATION -> sink.accept(Candidate.at(place, Location.stem(place.name()), place));
             case MANIFEST -> list.read(faults);
-            case PICTURE -> {
+            case IMAGE -> {
                 int channels = Tiff.ask(storage.files(), entry, tiff -> Optional.of(TiffStack.channelsOfImage(tiff)))
                         .orElse(1);
                 String pages = ", whose " + channels

@@ -209,7 +209,7 @@ final class ListColumns {
                 .anyMatch(row -> row.text(folder)
                         .filter(cell -> InputKind.of(cell) != InputKind.VIDEO)
                         .flatMap(cell -> row.text(name)
-                                .filter(file -> InputKind.of(file) != InputKind.PICTURE)
+                                .filter(file -> InputKind.of(file) != InputKind.IMAGE)
                                 .map(file -> joined(cell, file)))
                         .filter(paths::exists)
                         .isPresent());

@@ -93,7 +93,7 @@ record ListRow(String where, Map<String, JsonNode> cells, Map<String, String> sp
                 : value.asText();
     }
 
-    /** The same where a list or an object is a fault of the row. */
+    /** The text of a cell, where a list or an object is a fault of the row. */
     Optional<String> single(String heading) {
         if (value(heading).filter(JsonNode::isContainerNode).isPresent()) {
             throw FlowCutException.badInput(where, heading + " is not a single value");

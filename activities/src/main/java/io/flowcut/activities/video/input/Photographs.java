@@ -38,7 +38,7 @@ public record Photographs(Storage storage) {
 
     /** Whether a file is one image, and neither an animation nor a stack. */
     public static boolean isImage(FileSystem files, Location file) {
-        return ImageNames.isImage(file.name()) && files.isFile(file) && InputKind.of(files, file) == InputKind.PICTURE;
+        return ImageNames.isImage(file.name()) && files.isFile(file) && InputKind.of(files, file) == InputKind.IMAGE;
     }
 
     /** The images of a folder if they are photographs, and otherwise none. */
@@ -46,9 +46,9 @@ public record Photographs(Storage storage) {
         FolderListing listing = FolderListing.of(storage.files(), folder);
         List<String> frames = listing.frames(storage.files(), folder, progress);
         // Frames have one format, but photographs are collected in any.
-        List<String> others = listing.pictures().isEmpty()
+        List<String> others = listing.images().isEmpty()
                 ? List.of()
-                : listing.byContent(storage.files(), folder, progress).pictures();
+                : listing.byContent(storage.files(), folder, progress).images();
         List<String> all = Stream.concat(frames.stream(), others.stream()).toList();
         List<String> judged = frames.size() > 1 ? frames : all;
         return areUnnumbered(judged) || showSeveralScenes(ComputedList.of(judged, folder::resolve))

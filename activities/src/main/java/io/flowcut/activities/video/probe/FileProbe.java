@@ -48,7 +48,7 @@ public record FileProbe(
         DECODE,
         /** The packets are read, where they tell the frames. */
         LIST,
-        /** The same, and the result has no digest. */
+        /** The packets are only counted, and the result has no digest. */
         COUNT
     }
 
@@ -64,7 +64,7 @@ public record FileProbe(
         return probe(effort, bytes());
     }
 
-    /** The same with bytes that the caller has fetched already. */
+    /** Probes the file from bytes that the caller has fetched already. */
     VideoProber.Result probe(Effort effort, VideoBytes bytes) {
         Location place = entry.location();
         String file = place.toString();
@@ -105,7 +105,7 @@ public record FileProbe(
                     aspect == 1 ? 0 : aspect,
                     times,
                     packets.checksums());
-            // The same for a wrong range, before the file is read once more.
+            // A wrong range fails here too, before the file is read once more.
             selection.frames(index.apply(null));
             String content = effort == Effort.COUNT ? "" : rememberedDigest().orElseGet(() -> digest(bytes));
             // A small file in S3 was read from one copy.

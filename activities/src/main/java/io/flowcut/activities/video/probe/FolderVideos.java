@@ -127,11 +127,11 @@ final class FolderVideos {
     /** Whether the names show one video. That saves looking into each file that is neither JPEG nor PNG. */
     private boolean isPlain() {
         FolderListing listing = listing();
-        List<String> names = listing.pictures().isEmpty()
+        List<String> names = listing.images().isEmpty()
                 ? listing.others().stream()
                         .filter(name -> name.matches("(?is).+\\.(tiff?|bmp|webp)"))
                         .toList()
-                : listing.pictures();
+                : listing.images();
         return listing.masks().isEmpty()
                 && ImageSeries.main(names).size() == names.size()
                 && (names.isEmpty() || new FolderLayout(storage.files(), folder, entries(names)).isOneVideo());

@@ -47,7 +47,7 @@ record FrameSampler(LabelledFrames range, IntToDoubleFunction seconds, double fp
         return seconds.applyAsDouble(frame) - seconds.applyAsDouble(range.first());
     }
 
-    /** The frame nearest to each time that is due. After a pause, the times start anew. */
+    /** The frame nearest to each time that is due. After a pause, the times start again. */
     private int[] byTime() {
         IntStream.Builder chosen = IntStream.builder();
         double period = 1 / fps;

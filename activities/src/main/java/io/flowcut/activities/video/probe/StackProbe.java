@@ -58,7 +58,7 @@ final class StackProbe {
         }
     }
 
-    /** The same without a request, of a file that is fetched anyway. */
+    /** Whether a file that is fetched anyway is a TIFF file. This needs no request. */
     boolean applies(VideoBytes bytes) {
         try (Tiff tiff = new Tiff(entry.location().toString(), entry.size(), bytes::open)) {
             return tiff.isTiff();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One pass over the chosen frames of a video, in order: it finds repeats, idle frames, bars, overlays and slow motion. A long video is surveyed in
- * sections, each of which begins anew, so that they may be surveyed by different workers.
+ * sections, each of which begins again, so that they may be surveyed by different workers.
  */
 final class Survey {
     /** The frames of a section: seven minutes of video, which take a minute or two. */

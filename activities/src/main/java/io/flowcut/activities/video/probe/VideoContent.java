@@ -39,7 +39,7 @@ public final class VideoContent {
         return among(storage, new VideoSource("video", uri, Optional.empty()), digests);
     }
 
-    /** The same for a video that may have a list of frames. */
+    /** Which of some digests is that of a video that may have a list of frames. */
     public static Optional<String> among(Storage storage, VideoSource video, Set<String> digests) {
         try {
             return find(storage, video.uri(), video.frameList(), digests);

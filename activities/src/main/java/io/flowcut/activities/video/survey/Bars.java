@@ -57,7 +57,7 @@ public final class Bars {
     /** For each pixel the frames in which it differs from the darkest corner. */
     private final int[] differs;
 
-    /** The same for the frames that are not yet counted there. OpenCV adds bytes many at a time. */
+    /** The counts of the latest frames, which are not yet added to the totals. OpenCV adds bytes many at a time. */
     private final byte[] recent;
 
     /** Sums of the second derivative along each row and each column. */

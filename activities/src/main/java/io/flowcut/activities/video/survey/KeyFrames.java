@@ -89,7 +89,7 @@ public final class KeyFrames {
                 due += 1 / RATE;
             }
         }
-        boolean pays = keys.cardinality() >= FEWEST && LEAST_SAVING * keys.cardinality() <= seconds.length;
-        return (pays ? keys.stream() : IntStream.range(0, seconds.length)).toArray();
+        boolean isWorthIt = keys.cardinality() >= FEWEST && LEAST_SAVING * keys.cardinality() <= seconds.length;
+        return (isWorthIt ? keys.stream() : IntStream.range(0, seconds.length)).toArray();
     }
 }

@@ -16,7 +16,7 @@ class TrackedFilesTest {
     Path folder;
 
     @Test
-    void anArtifactLiesInS3() throws Exception {
+    void anArtifactIsStoredInS3() throws Exception {
         Path file = Files.writeString(folder.resolve("config.json"), "{}");
         try (S3Server server = new S3Server(folder.resolve("s3"))) {
             TrackedFiles uploader = new TrackedFiles(Map.of("MLFLOW_S3_ENDPOINT_URL", server.endpoint()));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DavisGoldenTest {
     @Test
     @Tag("slow")
-    void figuresAreThoseOfTheOfficialEvaluator() throws IOException {
+    void metricsMatchTheOfficialEvaluator() throws IOException {
         Path golden = Golden.folder("davis");
         JsonNode expected =
                 new ObjectMapper().readTree(golden.resolve("expected.json").toFile());
@@ -54,7 +54,7 @@ class DavisGoldenTest {
     /** The official J and F of one object, from masks that hold nothing but it and the object that was given to it. */
     @Test
     @Tag("slow")
-    void singleObjectsHaveTheOfficialFiguresWithoutTheFirstAndLastFrame(@TempDir Path folder) throws IOException {
+    void singleObjectsHaveTheOfficialMetricsWithoutTheFirstAndLastFrame(@TempDir Path folder) throws IOException {
         Path golden = Golden.folder("davis");
         JsonNode object = new ObjectMapper()
                 .readTree(golden.resolve("expected.json").toFile())

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class YtvisGoldenTest {
     @ParameterizedTest
     @ValueSource(strings = {"single", "multi"})
-    void figuresAreThoseOfTheOfficialEvaluator(String name) throws IOException {
+    void metricsMatchTheOfficialEvaluator(String name) throws IOException {
         Path golden = Golden.folder("ytvis");
         JsonNode expected = new ObjectMapper()
                 .readTree(golden.resolve("expected.json").toFile())

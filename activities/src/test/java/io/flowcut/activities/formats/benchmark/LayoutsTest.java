@@ -35,7 +35,7 @@ class LayoutsTest {
         Files.write(file, PalettePng.encode(new LabelMap(width, labels.length / width, bytes)));
     }
 
-    private void picture(String name, int width, int height, String format) throws IOException {
+    private void image(String name, int width, int height, String format) throws IOException {
         Path file = root.resolve(name);
         Files.createDirectories(file.getParent());
         ImageIO.write(new BufferedImage(width, height, BufferedImage.TYPE_INT_RGB), format, file.toFile());
@@ -57,9 +57,9 @@ class LayoutsTest {
         return tracks;
     }
 
-    private void davisPictures() throws IOException {
+    private void davisImages() throws IOException {
         for (int frame = 0; frame < 3; frame++) {
-            picture("JPEGImages/480p/bear/0000" + frame + ".jpg", 4, 2, "jpg");
+            image("JPEGImages/480p/bear/0000" + frame + ".jpg", 4, 2, "jpg");
         }
         text("ImageSets/2017/val.txt", "bear\n");
         text("ImageSets/2017/train.txt", "boat\n");
@@ -67,7 +67,7 @@ class LayoutsTest {
 
     @Test
     void davisUnsupervised() throws IOException {
-        davisPictures();
+        davisImages();
         for (int frame = 0; frame < 3; frame++) {
             labels("Annotations_unsupervised/480p/bear/0000" + frame + ".png", 4, 0, 1, 1, 2, 0, 0, 255, 2);
         }
@@ -87,7 +87,7 @@ class LayoutsTest {
 
     @Test
     void davisSemiSupervisedWithTruthOfTheFirstFrameAlone() throws IOException {
-        davisPictures();
+        davisImages();
         labels("Annotations/480p/bear/00000.png", 4, 0, 1, 1, 2, 0, 0, 0, 2);
         LabelledDataset dataset = open();
         assertThat(dataset.videos().get(0).frames()).isEqualTo(3);
@@ -132,7 +132,7 @@ class LayoutsTest {
     void youTubeVis2019() throws IOException {
         text("train.json", VIS);
         text("valid.json", VIS.replaceAll("(?s)\"annotations\": .*", "\"annotations\": null}"));
-        picture("train/JPEGImages/0043f083b5/00000.jpg", 4, 2, "jpg");
+        image("train/JPEGImages/0043f083b5/00000.jpg", 4, 2, "jpg");
         LabelledDataset dataset = open();
         assertThat(dataset.categories()).extracting(VisFile.Category::name).containsExactly("airplane");
         assertThat(tracks(dataset, 0)).singleElement().matches(LabelledTrack::crowd);
@@ -145,16 +145,16 @@ class LayoutsTest {
     @Test
     void youTubeVis2021() throws IOException {
         text("train/instances.json", VIS);
-        picture("train/JPEGImages/0043f083b5/00000.jpg", 4, 2, "jpg");
+        image("train/JPEGImages/0043f083b5/00000.jpg", 4, 2, "jpg");
         LabelledDataset dataset = open();
         assertThat(dataset.image(dataset.videos().get(0), 0)).isPresent();
     }
 
     @Test
-    void picturesNeverComeFromOutsideTheDataset() throws IOException {
+    void imagesNeverComeFromOutsideTheDataset() throws IOException {
         text("train.json", VIS.replace("0043f083b5/00000.jpg", "../../secret.jpg"));
-        picture("secret.jpg", 4, 2, "jpg");
-        picture("train/JPEGImages/0043f083b5/00005.jpg", 4, 2, "jpg");
+        image("secret.jpg", 4, 2, "jpg");
+        image("train/JPEGImages/0043f083b5/00005.jpg", 4, 2, "jpg");
         LabelledDataset dataset = open();
         assertThat(dataset.image(dataset.videos().get(0), 0)).isEmpty();
         assertThat(dataset.image(dataset.videos().get(0), 1)).isPresent();
@@ -193,18 +193,18 @@ class LayoutsTest {
     }
 
     @Test
-    void aNameThatNoFileCanHaveIsThatOfNoPicture() throws IOException {
+    void aNameThatNoFileCanHaveIsThatOfNoImage() throws IOException {
         text("train.json", VIS.replace("0043f083b5/00000.jpg", "0043f083b5/\\u0000.jpg"));
-        picture("train/JPEGImages/0043f083b5/00005.jpg", 4, 2, "jpg");
+        image("train/JPEGImages/0043f083b5/00005.jpg", 4, 2, "jpg");
         LabelledDataset dataset = open();
         assertThat(dataset.image(dataset.videos().get(0), 0)).isEmpty();
     }
 
     @Test
-    void masksAreFoundBesidePicturesOfTheSameNameAndHiddenFiles() throws IOException {
+    void masksAreFoundBesideImagesOfTheSameNameAndHiddenFiles() throws IOException {
         for (int frame = 0; frame < 30; frame++) {
             labels("a/" + frame + ".png", 2, 1, 0);
-            picture("a/" + frame + ".jpg", 2, 1, "jpg");
+            image("a/" + frame + ".jpg", 2, 1, "jpg");
             text("a/._" + frame + ".png", "no image");
         }
         assertThat(open().videos())
@@ -213,7 +213,7 @@ class LayoutsTest {
         assertThat(tracks(open(), 0))
                 .singleElement()
                 .satisfies(track -> assertThat(track.masks()).hasSize(30));
-        // Frames are in the order in which a folder of pictures is labelled.
+        // Frames are in the order in which a folder of images is labelled.
         assertThat(open().frameNames(open().videos().get(0))).containsSequence("a/9.png", "a/10.png", "a/11.png");
     }
 }

@@ -92,7 +92,7 @@ class ReadersFuzzTest {
     }
 
     @Property(tries = 3000, seed = "14")
-    void palettePicturesAreReadOrRefused(@ForAll("spoiltPictures") byte[] png) {
+    void paletteImagesAreReadOrRefused(@ForAll("spoiltImages") byte[] png) {
         readOrRefuse(() -> {
             LabelMap map = PalettePng.decode(png, "fuzz.png");
             // Deflate packs at most 1032 to 1.
@@ -132,9 +132,9 @@ class ReadersFuzzTest {
         });
     }
 
-    /** A good picture with changed bytes, cut or not, whose checksums are mended so that the damage gets through. */
+    /** A good image with changed bytes, cut or not, whose checksums are fixed so that the damage gets through. */
     @Provide
-    Arbitrary<byte[]> spoiltPictures() {
+    Arbitrary<byte[]> spoiltImages() {
         byte[] labels = new byte[30 * 20];
         for (int i = 0; i < labels.length; i++) {
             labels[i] = (byte) (i / 7 % 5);

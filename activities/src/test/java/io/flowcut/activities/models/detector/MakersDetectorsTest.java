@@ -21,7 +21,7 @@ import io.flowcut.activities.models.store.NpyArray;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.ExportedModels;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.workflows.video.Box;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,8 +65,8 @@ class MakersDetectorsTest {
         new HuggingFaceHub(HubOptions.of(System.getenv()))
                 .fetch(DETR, "main", List.of("config.json", "model.safetensors"), Progress.NONE);
         exports = ExportedModels.ofMakersTools(python, "detectors/reference.py");
-        photo = Pictures.read(exports.resolve("photo.png"));
-        blocks = Pictures.read(exports.resolve("blocks.png"));
+        photo = TestImages.read(exports.resolve("photo.png"));
+        blocks = TestImages.read(exports.resolve("blocks.png"));
     }
 
     @BeforeEach
@@ -102,7 +102,7 @@ class MakersDetectorsTest {
 
     @Test
     void theLetterboxIsThatOfUltralyticsToOneGreyLevel() {
-        RgbImage expected = Pictures.read(exports.resolve("letterbox.png"));
+        RgbImage expected = TestImages.read(exports.resolve("letterbox.png"));
         ModelCard.Input input =
                 new ModelCard.Input(ModelCard.Input.SYMMETRIC, ModelCard.Input.SYMMETRIC, 32, Optional.empty());
 

@@ -63,7 +63,7 @@ class Dinov2NetworkTest {
         assertThat(CudaKernels.leftOnCpu(folder.resolve("model.onnx"))).isEmpty();
     }
 
-    /** Two pictures of another size than that of its training, so that places are interpolated. */
+    /** Two images of another size than that of its training, so that places are interpolated. */
     @ParameterizedTest
     @CsvSource({"dinov2-plain, 1", "dinov2-gated, 1", "dinov2-registers, 1", "dinov2-registers, 2"})
     void computesWhatTheAuthorsLibraryDoes(String name, int atATime) throws IOException {

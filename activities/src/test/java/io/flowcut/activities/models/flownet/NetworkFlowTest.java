@@ -35,7 +35,7 @@ class NetworkFlowTest {
 
     private final Random random = new Random(1);
 
-    private RgbImage picture(int width, int height) {
+    private RgbImage image(int width, int height) {
         byte[] pixels = new byte[3 * width * height];
         random.nextBytes(pixels);
         return new RgbImage(width, height, pixels);
@@ -51,29 +51,29 @@ class NetworkFlowTest {
         return new ModelRuntime(TinyModels.create(root), "auto", 0);
     }
 
-    /** What the network itself makes of one picture pair whose sides are multiples of 8, in [-1, 1]. */
+    /** What the network itself makes of one image pair whose sides are multiples of 8, in [-1, 1]. */
     private static Tensor expected(RgbImage from, RgbImage to) {
         try (Network<Graph> network = Runtimes.graph(TestData.golden("raft"), Engines.PYTORCH)) {
             return Runtimes.run(network, List.of(symmetric(from), symmetric(to)));
         }
     }
 
-    private static Tensor symmetric(RgbImage picture) {
-        int pixels = picture.width() * picture.height();
+    private static Tensor symmetric(RgbImage image) {
+        int pixels = image.width() * image.height();
         float[] values = new float[3 * pixels];
         for (int i = 0; i < pixels; i++) {
             for (int channel = 0; channel < 3; channel++) {
-                values[channel * pixels + i] = (picture.pixels()[3 * i + channel] & 0xff) / 127.5f - 1;
+                values[channel * pixels + i] = (image.pixels()[3 * i + channel] & 0xff) / 127.5f - 1;
             }
         }
-        return new Tensor(new long[] {1, 3, picture.height(), picture.width()}, values);
+        return new Tensor(new long[] {1, 3, image.height(), image.width()}, values);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "raft-onnx"})
     void estimatesWhatTheNetworkSays(String model) {
-        List<ImagePair> pairs = List.of(
-                new ImagePair(picture(96, 64), picture(96, 64)), new ImagePair(picture(96, 64), picture(96, 64)));
+        List<ImagePair> pairs =
+                List.of(new ImagePair(image(96, 64), image(96, 64)), new ImagePair(image(96, 64), image(96, 64)));
         try (ModelRuntime runtime = runtime();
                 NetworkFlow flow = flow(runtime, model, 854)) {
             List<FlowField> fields = flow.estimateAll(pairs);
@@ -94,10 +94,10 @@ class NetworkFlowTest {
 
     @ParameterizedTest
     @CsvSource({"97, 65, 854, 97, 65", "200, 100, 100, 100, 50", "9, 9, 854, 9, 9", "50, 200, 80, 20, 80"})
-    void takesPicturesOfAnySize(int width, int height, int maxSide, int fieldWidth, int fieldHeight) {
+    void takesImagesOfAnySize(int width, int height, int maxSide, int fieldWidth, int fieldHeight) {
         try (ModelRuntime runtime = runtime();
                 NetworkFlow flow = flow(runtime, "raft", Math.max(64, maxSide))) {
-            FlowField field = flow.estimate(picture(width, height), picture(width, height));
+            FlowField field = flow.estimate(image(width, height), image(width, height));
             assertThat(field.width()).isEqualTo(fieldWidth);
             assertThat(field.height()).isEqualTo(fieldHeight);
             for (float value : field.vectors()) {

@@ -36,15 +36,15 @@ class LossGoldenTest {
     }
 
     @Test
-    void samplesBetweenPixelsAndOutsideThePicture() {
+    void samplesBetweenPixelsAndOutsideTheImage() {
         TorchGolden golden = new TorchGolden("points", manager);
-        NDArray pictures = golden.leaf("in.pictures");
+        NDArray images = golden.leaf("in.pictures");
         NDArray points =
                 golden.array("in.x").stack(golden.array("in.y"), 2).mul(2).sub(1);
-        NDArray values = PointSampler.sample(pictures.expandDims(1), points).squeeze(1);
+        NDArray values = PointSampler.sample(images.expandDims(1), points).squeeze(1);
         golden.same("out.values", values);
         TorchGolden.backward(golden.pulled("values", values));
-        golden.same("grad.pictures", pictures.getGradient());
+        golden.same("grad.pictures", images.getGradient());
     }
 
     @Test

@@ -52,11 +52,11 @@ class ModelGoldenTest {
         TorchGolden golden = new TorchGolden("group", manager);
         Layers.GroupNormalization norm = new Layers.GroupNormalization(12, 3);
         golden.set(norm.weights());
-        NDArray pictures = golden.leaf("in.pictures");
-        NDArray normal = norm.apply(pass, pictures);
+        NDArray images = golden.leaf("in.pictures");
+        NDArray normal = norm.apply(pass, images);
         golden.same("out.normal", normal);
         TorchGolden.backward(golden.pulled("normal", normal));
-        golden.same("grad.pictures", pictures.getGradient());
+        golden.same("grad.pictures", images.getGradient());
         golden.sameGradients(norm.weights());
     }
 
@@ -102,11 +102,11 @@ class ModelGoldenTest {
         TorchGolden golden = new TorchGolden("bottleneck", manager);
         Backbone.Block block = new Backbone.Block(8, 4, 16, 2, true, Layers.FrozenNormalization::new);
         golden.set(block.weights());
-        NDArray pictures = golden.leaf("in.pictures");
-        NDArray result = block.apply(pass, pictures);
+        NDArray images = golden.leaf("in.pictures");
+        NDArray result = block.apply(pass, images);
         golden.same("out.pictures", result);
         TorchGolden.backward(golden.pulled("pictures", result));
-        golden.same("grad.pictures", pictures.getGradient());
+        golden.same("grad.pictures", images.getGradient());
         Map<String, Parameter> trained = block.weights();
         trained.values().removeIf(weight -> !weight.requiresGradient());
         assertThat(trained.keySet())

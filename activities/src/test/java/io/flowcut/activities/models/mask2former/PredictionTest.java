@@ -114,7 +114,7 @@ class PredictionTest {
             List<ClipModel.Clip> clips = new ArrayList<>();
             for (int t = 0; t < FRAMES; t++) {
                 clips.add(same.read(t));
-                assertThat(clips.get(t).pictures().rgb()).hasSize((int) same.bytes());
+                assertThat(clips.get(t).images().rgb()).hasSize((int) same.bytes());
                 assertThat(clips.get(t).frame()).isEqualTo(t == 0 ? 0 : 1);
             }
             List<byte[]> records = same.compute(clips);

@@ -12,8 +12,8 @@ class PropagatedFeaturesTest {
     private static final int ROWS = 12;
     private static final int COLUMNS = 20;
 
-    /** A mottled picture that lies some pixels further to the right. */
-    private static RgbImage picture(int shift) {
+    /** A mottled image that lies some pixels further to the right. */
+    private static RgbImage image(int shift) {
         byte[] pixels = new byte[3 * WIDTH * HEIGHT];
         for (int i = 0; i < pixels.length; i++) {
             int x = i / 3 % WIDTH - shift;
@@ -24,14 +24,14 @@ class PropagatedFeaturesTest {
     }
 
     @Test
-    void aLookMovesWithThePicture() {
+    void descriptorsMoveWithTheImage() {
         byte[] values = new byte[ROWS * COLUMNS * PatchDescriptors.CHANNELS];
         for (int i = 0; i < values.length; i++) {
             values[i] = (byte) (10 * (i / PatchDescriptors.CHANNELS % COLUMNS));
         }
         PatchDescriptors moved;
         try (PropagatedFeatures looks = new PropagatedFeatures()) {
-            moved = looks.moved(new PatchDescriptors(ROWS, COLUMNS, values), picture(0), picture(8));
+            moved = looks.moved(new PatchDescriptors(ROWS, COLUMNS, values), image(0), image(8));
         }
         // Eight pixels are one column.
         for (int column = 4; column < COLUMNS - 4; column++) {

@@ -23,8 +23,8 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.ExportedModels;
 import io.flowcut.activities.testing.FileTree;
 import io.flowcut.activities.testing.MakersPython;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.PythonModelFiles;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.workflows.config.FeaturesConfig;
 import io.flowcut.workflows.config.FlowConfig;
 import io.flowcut.workflows.video.Box;
@@ -94,7 +94,7 @@ class AdaptersTest {
         Path executable = ExportedModels.makersPython();
         python = new Interpreter(executable.toString(), "cpu", 0, Interpreter.DEFAULT.timeout());
         checkpoints = ExportedModels.ofMakersTools(executable, "detectors/adapters.py");
-        images = List.of(Pictures.read(checkpoints.resolve("0.png")), Pictures.read(checkpoints.resolve("1.png")));
+        images = List.of(TestImages.read(checkpoints.resolve("0.png")), TestImages.read(checkpoints.resolve("1.png")));
     }
 
     @AfterEach

@@ -6,8 +6,8 @@ import io.flowcut.activities.base.storage.DiskFiles;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.store.PythonSource;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.PythonModelFiles;
+import io.flowcut.activities.testing.TestImages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ModelRevisionsTest {
-    private static final List<RgbImage> IMAGE = List.of(Pictures.moving(80, 50, 0, 0, 0));
+    private static final List<RgbImage> IMAGE = List.of(TestImages.moving(80, 50, 0, 0, 0));
 
     @TempDir
     Path folder;

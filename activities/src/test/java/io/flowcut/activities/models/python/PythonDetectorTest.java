@@ -11,8 +11,8 @@ import io.flowcut.activities.models.store.PythonSource;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.PythonModelFiles;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.video.Box;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PythonDetectorTest {
-    private static final List<RgbImage> IMAGE = List.of(Pictures.moving(80, 50, 0, 0, 0));
+    private static final List<RgbImage> IMAGE = List.of(TestImages.moving(80, 50, 0, 0, 0));
 
     @TempDir
     Path folder;

@@ -46,12 +46,12 @@ final class SoakProcess {
         FlowConfig flowConfig = new FlowConfig(arguments[1], 1, 854);
         FeaturesConfig featuresConfig = new FeaturesConfig(arguments[2], size, /* flowImage= */ false);
         Random random = new Random(1);
-        RgbImage last = picture(random, width, height);
+        RgbImage last = image(random, width, height);
         // Several threads would wait for one another at every layer of the tiny networks where the machine has other
         // work.
         try (ModelRuntime models = new ModelRuntime(new ModelCache(Path.of(arguments[0])), "cpu", 1)) {
             for (int frame = 1; frame <= frames; frame++) {
-                RgbImage next = picture(random, width, height);
+                RgbImage next = image(random, width, height);
                 try (NetworkFlow raft = new NetworkFlow(
                                 flowConfig,
                                 Architectures.open(models, flowConfig.model(), ModelCard.Kind.FLOW, Graph.class));
@@ -68,7 +68,7 @@ final class SoakProcess {
         }
     }
 
-    private static RgbImage picture(Random random, int width, int height) {
+    private static RgbImage image(Random random, int width, int height) {
         byte[] pixels = new byte[3 * width * height];
         random.nextBytes(pixels);
         return new RgbImage(width, height, pixels);

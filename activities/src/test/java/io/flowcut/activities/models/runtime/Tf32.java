@@ -15,12 +15,12 @@ public final class Tf32 {
 
     private Tf32() {}
 
-    /** The same graph with that rounding before each product of floats. */
+    /** Returns the graph with that rounding before each product of floats. */
     public static ModelProto emulated(ModelProto model) {
         return withFewerBits(model, 13);
     }
 
-    /** The same graph with factors that lose so many of their 24 bits. */
+    /** Returns the graph with factors that lose so many of their 24 bits. */
     public static ModelProto withFewerBits(ModelProto model, int lost) {
         GraphProto.Builder graph = model.getGraph().toBuilder().clearNode();
         graph.addInitializerBuilder()

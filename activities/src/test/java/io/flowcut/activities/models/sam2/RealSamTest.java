@@ -12,7 +12,7 @@ import io.flowcut.activities.models.runtime.Engines;
 import io.flowcut.activities.models.runtime.ImageTensor;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.testing.Golden;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
@@ -25,28 +25,28 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RealSamTest {
     private static final int SIDE = 512;
-    private static final ImageTensor PICTURES = new ImageTensor(
+    private static final ImageTensor IMAGES = new ImageTensor(
             new ModelCard.Input(ModelCard.Input.IMAGENET_MEAN, ModelCard.Input.IMAGENET_STD, 1, Optional.empty()));
 
     @Test
     void aPointOnABearGivesTheBearAlsoInALaterFrame() {
         Path davis = Golden.shared().resolve("data/davis");
-        RgbImage image = Pictures.read(davis.resolve("JPEGImages/480p/bear/00010.jpg"));
-        RgbImage truth = Pictures.read(davis.resolve("Annotations/480p/bear/00010.png"));
+        RgbImage image = TestImages.read(davis.resolve("JPEGImages/480p/bear/00010.jpg"));
+        RgbImage truth = TestImages.read(davis.resolve("Annotations/480p/bear/00010.png"));
         Path weights = new HuggingFaceHub(HubOptions.of(System.getenv()))
                 .fetch("facebook/sam2.1-hiera-tiny", "main", List.of("config.json", "model.safetensors"), Progress.NONE)
                 .file("model.safetensors");
         try (Sam sam =
                 Sam.load(new Engines(0).load(Engines.PYTORCH).newBaseManager(Device.cpu()), weights, Pass::fastest)) {
-            ImageEmbedding picture = sam.see(PICTURES.of(List.of(image), SIDE, SIDE));
-            Proposal bear = surest(
-                    sam.propose(picture, Prompt.point(280f * SIDE / image.width(), 306f * SIDE / image.height())));
+            ImageEmbedding seen = sam.see(IMAGES.of(List.of(image), SIDE, SIDE));
+            Proposal bear =
+                    surest(sam.propose(seen, Prompt.point(280f * SIDE / image.width(), 306f * SIDE / image.height())));
             assertThat(overlap(bear, truth)).isGreaterThan(0.9);
 
             ImageEmbedding later = sam.see(
-                    PICTURES.of(List.of(Pictures.read(davis.resolve("JPEGImages/480p/bear/00039.jpg"))), SIDE, SIDE));
-            Proposal followed = sam.follow(later, sam.remember(picture, bear), List.of(), List.of());
-            assertThat(overlap(followed, Pictures.read(davis.resolve("Annotations/480p/bear/00039.png"))))
+                    IMAGES.of(List.of(TestImages.read(davis.resolve("JPEGImages/480p/bear/00039.jpg"))), SIDE, SIDE));
+            Proposal followed = sam.follow(later, sam.remember(seen, bear), List.of(), List.of());
+            assertThat(overlap(followed, TestImages.read(davis.resolve("Annotations/480p/bear/00039.png"))))
                     .isGreaterThan(0.9);
         }
     }

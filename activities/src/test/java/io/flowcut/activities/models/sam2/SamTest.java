@@ -46,7 +46,7 @@ class SamTest {
 
     private final Map<String, Tensor> golden = WeightsFile.read(resource("golden.safetensors"));
     private Sam sam;
-    private ImageEmbedding picture;
+    private ImageEmbedding image;
 
     private static Path resource(String name) {
         try {
@@ -65,13 +65,13 @@ class SamTest {
     }
 
     @BeforeEach
-    void seeAPicture() {
+    void seeAnImage() {
         sam = load(resource("model.safetensors"));
         float[] pixels = new float[3 * SIDE * SIDE];
         for (int i = 0; i < pixels.length; i++) {
             pixels[i] = (float) (2 * Math.sin((double) i * i / 90000));
         }
-        picture = sam.see(new Tensor(new long[] {1, 3, SIDE, SIDE}, pixels));
+        image = sam.see(new Tensor(new long[] {1, 3, SIDE, SIDE}, pixels));
     }
 
     @AfterEach
@@ -102,10 +102,10 @@ class SamTest {
 
     @Test
     void masksAreThoseOfTransformers() {
-        same("point", sam.propose(picture, POINT));
-        same("box", sam.propose(picture, BOX));
-        same("all", sam.propose(picture, ALL));
-        same("none", sam.propose(picture, new Prompt(new float[0], new int[0])));
+        same("point", sam.propose(image, POINT));
+        same("box", sam.propose(image, BOX));
+        same("all", sam.propose(image, ALL));
+        same("none", sam.propose(image, new Prompt(new float[0], new int[0])));
     }
 
     @Test
@@ -114,11 +114,11 @@ class SamTest {
                 List.of(BOX, Prompt.box(0, 0, 40, 30), Prompt.box(60, 50, 120, 128), Prompt.box(5, 90, 30, 100));
 
         List<Proposal> together =
-                sam.segment(picture, boxes, box -> box, new BatchSize("boxes", 3), (box, object) -> object);
+                sam.segment(image, boxes, box -> box, new BatchSize("boxes", 3), (box, object) -> object);
 
         assertThat(together).hasSameSizeAs(boxes);
         for (int i = 0; i < boxes.size(); i++) {
-            Proposal alone = sam.segment(picture, boxes.get(i));
+            Proposal alone = sam.segment(image, boxes.get(i));
             assertThat(together.get(i).logits()).containsExactly(alone.logits(), within(1e-4f));
             assertThat(together.get(i).pointer()).containsExactly(alone.pointer(), within(1e-4f));
             assertThat(together.get(i).score()).isCloseTo(alone.score(), within(1e-5f));
@@ -130,12 +130,12 @@ class SamTest {
     void aPointInABatchGetsTheMasksOfTransformers() {
         same(
                 "point",
-                sam.propose(picture, List.of(Prompt.point(100, 10), POINT, Prompt.point(5, 5)))
+                sam.propose(image, List.of(Prompt.point(100, 10), POINT, Prompt.point(5, 5)))
                         .get(1));
     }
 
     private Memory memory(Prompt prompt) {
-        return sam.remember(picture, sam.propose(picture, prompt).get(0));
+        return sam.remember(image, sam.propose(image, prompt).get(0));
     }
 
     @Test
@@ -143,7 +143,7 @@ class SamTest {
         same(
                 "followed",
                 Tensor.argmax(expected("followed.scores"), 0, 3),
-                sam.follow(picture, memory(POINT), List.of(memory(BOX), memory(ALL)), List.of()));
+                sam.follow(image, memory(POINT), List.of(memory(BOX), memory(ALL)), List.of()));
     }
 
     @Test
@@ -157,7 +157,7 @@ class SamTest {
             random.nextBytes(pixels);
             images.add(new RgbImage(SIDE, SIDE, pixels));
         }
-        List<Proposal> objects = sam.propose(picture, POINT);
+        List<Proposal> objects = sam.propose(image, POINT);
         Memory shown = memory(BOX);
 
         List<ImageEmbedding> seen = sam.see(images, input);
@@ -184,7 +184,7 @@ class SamTest {
     }
 
     @Test
-    void aPictureOfAnotherSizeIsRefused() {
+    void anImageOfAnotherSizeIsRefused() {
         Tensor small = new Tensor(new long[] {1, 3, 2, 2}, new float[12]);
         assertThatThrownBy(() -> sam.see(small)).isInstanceOf(IllegalArgumentException.class);
     }

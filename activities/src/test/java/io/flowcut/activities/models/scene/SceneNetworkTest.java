@@ -135,7 +135,7 @@ class SceneNetworkTest {
     }
 
     @Test
-    void anObjectWhereNobodyHasLabelledCostsLittleAndNothingWhereNobodyHasLooked() {
+    void aPredictionHasASmallLossInUnlabelledRegionsAndNoneInIgnoredOnes() {
         float wrong = loss(SceneImage.BACKGROUND, 4)[1];
         assertThat(loss(SceneImage.UNLABELLED, 4)[1]).isBetween(wrong / 50, wrong / 10);
         assertThat(loss(SceneImage.IGNORED, 4)[1]).isLessThan(1e-3f);

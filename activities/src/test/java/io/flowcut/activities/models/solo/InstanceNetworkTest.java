@@ -7,8 +7,8 @@ import io.flowcut.activities.image.PlaneFilter;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.testing.Golden;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.testing.TestImages;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ class InstanceNetworkTest {
     void fourSmallCopiesOfASubjectAreFourInstances() {
         NativeLibraries.load();
         byte[] small = PlaneFilter.pixels(
-                Pictures.read(Golden.shared().resolve("data/davis/JPEGImages/480p/hike/00030.jpg")), 320, 180);
+                TestImages.read(Golden.shared().resolve("data/davis/JPEGImages/480p/hike/00030.jpg")), 320, 180);
         byte[] four = new byte[4 * small.length];
         for (int y = 0; y < 360; y++) {
             for (int half = 0; half < 2; half++) {

@@ -30,10 +30,10 @@ class TokenGridTest {
         "224x224, 16, 854, 480, 14, 14",
         "10x10, 32, 854, 480, 1, 1"
     })
-    void coversAPicture(String size, int patch, int width, int height, int rows, int columns) {
+    void coversAnImage(String size, int patch, int width, int height, int rows, int columns) {
         TokenGrid grid = TokenGrid.of(size, patch);
-        RgbImage picture = new RgbImage(width, height, new byte[3 * width * height]);
-        assertThat(grid.rows(picture)).isEqualTo(rows);
-        assertThat(grid.columns(picture)).isEqualTo(columns);
+        RgbImage image = new RgbImage(width, height, new byte[3 * width * height]);
+        assertThat(grid.rows(image)).isEqualTo(rows);
+        assertThat(grid.columns(image)).isEqualTo(columns);
     }
 }

@@ -131,7 +131,7 @@ class FixedPartTest {
     }
 
     @Test
-    void appearanceTellsWhoIsWhoWhereMotionMisleads() {
+    void appearanceKeepsIdentitiesWhereMotionWouldSwapThem() {
         // They meet head on and turn back, which looks as if they had passed each other.
         assertFinds(
                 new Arena(
@@ -146,7 +146,7 @@ class FixedPartTest {
     }
 
     @Test
-    void aCrossingOfTwinsIsMarkedAsDoubtful() {
+    void aCrossingOfIdenticalObjectsIsMarkedAsDoubtful() {
         Arena arena = new Arena(41, Floor.PLAIN, t -> List.of(dark(40 + 4 * t, 80), dark(200 - 4 * t, 81)));
         assertThat(arena.tracks(Arena.counted(2), false).values())
                 .hasSize(2)

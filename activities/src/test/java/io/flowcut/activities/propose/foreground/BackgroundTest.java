@@ -27,7 +27,7 @@ class BackgroundTest {
         // Motion says little: nowhere is an object, but on the square it is a little likelier.
         float[][] objects = new float[shot.frames()][PIXELS];
         for (int frame = 0; frame < shot.frames(); frame++) {
-            background.add(shot.picture(frame));
+            background.add(shot.image(frame));
             for (int i = 0; i < PIXELS; i++) {
                 double across = (i % PannedShot.WIDTH + 0.5) / PannedShot.WIDTH;
                 double down = (i / PannedShot.WIDTH + 0.5) / PannedShot.HEIGHT;
@@ -64,7 +64,7 @@ class BackgroundTest {
     }
 
     @Test
-    void saysLittleWherePicturesNeverLookTheSame() {
+    void theBackgroundCueIsWeakWhereFramesNeverMatch() {
         Background background = new Background(ROWS, COLUMNS);
         Random random = new Random(5);
         for (int frame = 0; frame < 14; frame++) {

@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class CuesWriter {
     private CuesWriter() {}
 
-    /** @param folders one of clips, each a folder with the pictures of one shot; and one for their files */
+    /** @param folders one of clips, each a folder with the images of one shot; and one for their files */
     public static void main(String[] folders) throws IOException {
         NativeLibraries.load();
         ObjectnessNetwork objectness = new ObjectnessNetwork(Runtimes.CPU);

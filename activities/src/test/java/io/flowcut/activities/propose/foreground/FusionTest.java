@@ -7,8 +7,8 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.models.fusion.FusionNetwork;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.activities.testing.Golden;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.workflows.config.InstancesConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -121,7 +121,7 @@ class FusionTest {
         int both = 0;
         int either = 0;
         for (int t = 0; t < objects.length; t++) {
-            RgbImage mask = Pictures.read(truth.get(t));
+            RgbImage mask = TestImages.read(truth.get(t));
             for (int i = 0; i < objects[t].length; i++) {
                 int x = (2 * (i % shot.width()) + 1) * mask.width() / (2 * shot.width());
                 int y = (2 * (i / shot.width()) + 1) * mask.height() / (2 * shot.height());

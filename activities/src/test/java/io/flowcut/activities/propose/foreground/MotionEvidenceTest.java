@@ -49,7 +49,7 @@ class MotionEvidenceTest {
     }
 
     @Test
-    void countsAThirdOnAPlainSurfaceAndNothingWhereThePicturesSpeakAgainstTheFlow() {
+    void motionCountsAThirdOnAPlainSurfaceAndNothingWhereTheImagesContradictTheFlow() {
         PannedShot shot = new PannedShot(2, 80, 83, 86, 89, 92, 95);
         double full = evidence(shot, supported(shot, 1), 3)[0];
         assertThat(full).isGreaterThan(0.6);

@@ -18,9 +18,9 @@ import io.flowcut.activities.models.trained.ModelDescription;
 import io.flowcut.activities.propose.motion.InstanceEmbeddings;
 import io.flowcut.activities.shots.FrameTokens;
 import io.flowcut.activities.testing.Golden;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.testing.TestData;
+import io.flowcut.activities.testing.TestImages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -120,9 +120,9 @@ class ObjectnessNetworkTest {
     @Test
     void aBearLooksLikeAnObjectAndTheRocksAroundItDoNot() {
         Path davis = Golden.shared().resolve("data/davis");
-        RgbImage picture = Pictures.read(davis.resolve("JPEGImages/480p/bear/00010.jpg"));
-        RgbImage truth = Pictures.read(davis.resolve("Annotations/480p/bear/00010.png"));
-        float[] objectness = Runtimes.OBJECTNESS.process(picture, ROWS, COLUMNS).objectness();
+        RgbImage image = TestImages.read(davis.resolve("JPEGImages/480p/bear/00010.jpg"));
+        RgbImage truth = TestImages.read(davis.resolve("Annotations/480p/bear/00010.png"));
+        float[] objectness = Runtimes.OBJECTNESS.process(image, ROWS, COLUMNS).objectness();
         int both = 0;
         int either = 0;
         for (int i = 0; i < objectness.length; i++) {
@@ -139,10 +139,10 @@ class ObjectnessNetworkTest {
     @Test
     void thePartsOfTwoWomenSideBySideHaveEmbeddingsFarApart() {
         Path second = Golden.shared().resolve("data/second");
-        RgbImage picture = Pictures.read(second.resolve("JPEGImages/marple9/00000.jpg"));
-        RgbImage truth = Pictures.read(second.resolve("Annotations/marple9/00000.png"));
-        int rows = FrameTokens.along(picture.height(), picture.width(), picture.height(), COLUMNS);
-        float[] embeddings = Runtimes.OBJECTNESS.process(picture, rows, COLUMNS).embeddings();
+        RgbImage image = TestImages.read(second.resolve("JPEGImages/marple9/00000.jpg"));
+        RgbImage truth = TestImages.read(second.resolve("Annotations/marple9/00000.png"));
+        int rows = FrameTokens.along(image.height(), image.width(), image.height(), COLUMNS);
+        float[] embeddings = Runtimes.OBJECTNESS.process(image, rows, COLUMNS).embeddings();
         // By whether both are of one woman: pairs of patches near each other, and those whose embeddings are far apart.
         int[] pairs = new int[2];
         int[] far = new int[2];

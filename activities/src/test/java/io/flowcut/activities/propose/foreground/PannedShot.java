@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A camera that pans over textured ground, and a textured square on it. Pictures and flow are exact.
+ * A camera that pans over textured ground, and a textured square on it. Images and flow are exact.
  *
  * @param pan pixels that the camera moves in a frame
  * @param places for each frame where the square lies on the ground
@@ -51,7 +51,7 @@ public record PannedShot(int pan, int... places) {
         return places[frame] - pan * frame;
     }
 
-    RgbImage picture(int frame) {
+    RgbImage image(int frame) {
         byte[] pixels = new byte[3 * WIDTH * HEIGHT];
         for (int i = 0; i < pixels.length; i++) {
             int x = i / 3 % WIDTH;
@@ -80,7 +80,7 @@ public record PannedShot(int pan, int... places) {
         return new FrameSource() {
             @Override
             public RgbImage read(int frame) {
-                return picture(frame);
+                return image(frame);
             }
 
             @Override
@@ -143,10 +143,10 @@ public record PannedShot(int pan, int... places) {
         return tokenRecords().stream().map(FrameTokens::decode).toList();
     }
 
-    /** A background that has all pictures. */
+    /** A background that has all images. */
     public Background background() {
         Background background = new Background(HEIGHT / Background.FINER, WIDTH / Background.FINER);
-        IntStream.range(0, frames()).forEach(frame -> background.add(picture(frame)));
+        IntStream.range(0, frames()).forEach(frame -> background.add(image(frame)));
         return background;
     }
 

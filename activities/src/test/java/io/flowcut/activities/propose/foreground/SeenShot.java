@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.bytedeco.opencv.global.opencv_imgcodecs;
 import org.bytedeco.opencv.opencv_core.Mat;
 
-/** A shot of real pictures, as the steps before the search for objects leave it with the default settings. */
+/** A shot of real images, as the steps before the search for objects leave it with the default settings. */
 record SeenShot(List<FlowPair> cells, List<FrameTokens> tokens, Background background) {
     static List<Path> sorted(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
@@ -35,10 +35,10 @@ record SeenShot(List<FlowPair> cells, List<FrameTokens> tokens, Background backg
         }
     }
 
-    private record Clip(List<RgbImage> pictures) implements FrameSource {
+    private record Clip(List<RgbImage> images) implements FrameSource {
         @Override
         public RgbImage read(int frame) {
-            return pictures.get(frame);
+            return images.get(frame);
         }
 
         @Override
@@ -51,24 +51,24 @@ record SeenShot(List<FlowPair> cells, List<FrameTokens> tokens, Background backg
     }
 
     private static Clip read(List<Path> files) {
-        List<RgbImage> pictures = new ArrayList<>();
+        List<RgbImage> images = new ArrayList<>();
         for (Path file : files) {
-            try (Mat picture = opencv_imgcodecs.imread(file.toString(), opencv_imgcodecs.IMREAD_COLOR_RGB)) {
-                byte[] pixels = new byte[3 * picture.cols() * picture.rows()];
-                picture.data().get(pixels);
-                pictures.add(new RgbImage(picture.cols(), picture.rows(), pixels));
+            try (Mat image = opencv_imgcodecs.imread(file.toString(), opencv_imgcodecs.IMREAD_COLOR_RGB)) {
+                byte[] pixels = new byte[3 * image.cols() * image.rows()];
+                image.data().get(pixels);
+                images.add(new RgbImage(image.cols(), image.rows(), pixels));
             }
         }
-        return new Clip(pictures);
+        return new Clip(images);
     }
 
-    static SeenShot of(List<Path> pictures) {
-        return of(pictures, Runtimes.OBJECTNESS);
+    static SeenShot of(List<Path> images) {
+        return of(images, Runtimes.OBJECTNESS);
     }
 
-    static SeenShot of(List<Path> pictures, ObjectnessNetwork objectness) {
-        Clip clip = read(pictures);
-        FrameRange all = new FrameRange(0, clip.pictures().size());
+    static SeenShot of(List<Path> images, ObjectnessNetwork objectness) {
+        Clip clip = read(images);
+        FrameRange all = new FrameRange(0, clip.images().size());
         VideoInfo video = new VideoInfo(
                 new VideoSource("clip", "file:/clip", Optional.empty()),
                 "0".repeat(64),
@@ -88,7 +88,7 @@ record SeenShot(List<FlowPair> cells, List<FrameTokens> tokens, Background backg
                 StepRecords.of(looking, all).stream().map(FrameTokens::decode).toList();
         Background background =
                 new Background(tokens.get(0).rows(), tokens.get(0).columns());
-        clip.pictures().forEach(background::add);
+        clip.images().forEach(background::add);
         return new SeenShot(cells, tokens, background);
     }
 }

@@ -13,7 +13,7 @@ class ShotColoursTest {
         int width = PannedShot.WIDTH;
         int height = PannedShot.HEIGHT;
         float[][] found = {shot.plane(0, height, width), shot.plane(1, height, width), new float[width * height]};
-        float[] says = new ShotColours(shot.background().pictures, found, width, height).of(2);
+        float[] says = new ShotColours(shot.background().images, found, width, height).of(2);
         double[] means = shot.means(2, says, height, width);
         assertThat(means[0]).isGreaterThan(0.9);
         assertThat(means[1]).isLessThan(-0.9);

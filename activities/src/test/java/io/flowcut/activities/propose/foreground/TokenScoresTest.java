@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A square that moves, and a corner of the picture that is no part of it. */
+/** A square that moves, and a corner of the image that is no part of it. */
 class TokenScoresTest {
     private static final PannedShot SHOT = new PannedShot(2, 80, 83, 86, 86, 86, 86);
 
@@ -75,7 +75,7 @@ class TokenScoresTest {
     }
 
     @Test
-    void whatMovesAndLooksLikeNoObjectCountsLessThanWhatDoes() {
+    void motionWithLowObjectnessCountsLessThanMotionWithHighObjectness() {
         float[] bothMove = {1, 1};
         double[] byMotion = means(bothMove);
         assertThat(byMotion[1]).isGreaterThan(0.7 * byMotion[0]);
@@ -84,14 +84,14 @@ class TokenScoresTest {
     }
 
     @Test
-    void whatLooksLikeAnObjectAndStandsStillIsOneBesideWhatMoves() {
+    void aStillRegionWithHighObjectnessIsAnObjectBesideAMovingOne() {
         float[] squareMoves = {1, 0};
         assertThat(means(squareMoves)[1]).isLessThan(0.1);
         assertThat(means(squareMoves, 1, 1)[1]).isGreaterThan(0.25);
     }
 
     @Test
-    void aPartThatMovesLittleIsFoundByItsLook() {
+    void aPartThatMovesLittleIsFoundByItsObjectness() {
         float[] little = {1, 0.2f};
         assertThat(means(little, 1, 1)[1]).isGreaterThan(1.5 * means(little)[1]);
     }

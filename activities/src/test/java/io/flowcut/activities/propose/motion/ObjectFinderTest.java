@@ -151,7 +151,7 @@ class ObjectFinderTest {
         }
     }
 
-    /** The same tokens: the square looks like an object, and all above and below its rows a little. */
+    /** Tokens in which the square looks like an object, and all above and below its rows a little. */
     private static FrameTokens withWall(PannedShot shot, int frame, FrameTokens seen) {
         float[] objectness = new float[seen.rows() * seen.columns()];
         for (int i = 0; i < objectness.length; i++) {

@@ -29,7 +29,7 @@ class StillTracksTest {
     }
 
     @Test
-    void whoWaitsBesideAWalkerStaysAndAHedgeDoesNot() {
+    void aStillPersonIsKeptWhileAnotherMovesAndAHedgeIsDropped() {
         assertThat(DEFAULT.among(List.of(WALKER, WAITING, HEDGE))).containsExactly(3);
     }
 
@@ -39,7 +39,7 @@ class StillTracksTest {
     }
 
     @Test
-    void aWalkerAtAnotherTimeIsNoCompany() {
+    void aStillObjectIsDroppedIfOthersMoveOnlyInOtherFrames() {
         assertThat(DEFAULT.among(List.of(measured(1, 20, 20, 0.7), WAITING))).containsExactly(2);
     }
 

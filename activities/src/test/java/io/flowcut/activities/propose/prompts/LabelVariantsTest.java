@@ -7,7 +7,7 @@ import io.flowcut.activities.objects.LabelMap;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.output.LabelTiff;
 import io.flowcut.activities.output.PalettePng;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.workflows.video.VideoSource;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
@@ -317,8 +317,8 @@ class LabelVariantsTest {
     @Test
     void greyFramesAreNoMasks() {
         BufferedImage grey = new BufferedImage(80, 60, BufferedImage.TYPE_BYTE_GRAY);
-        grey.createGraphics().drawImage(Pictures.moving(80, 60, 0, 0, 0).buffered(), 0, 0, null);
-        Pictures.write(grey, job.file("copies/gate_0.png", ""));
+        grey.createGraphics().drawImage(TestImages.moving(80, 60, 0, 0, 0).buffered(), 0, 0, null);
+        TestImages.write(grey, job.file("copies/gate_0.png", ""));
 
         assertThatThrownBy(() -> objects("copies", "")).hasMessageContaining("copies: no labels; expected");
     }

@@ -9,8 +9,8 @@ import io.flowcut.activities.base.storage.FileSystem;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageListener;
 import io.flowcut.activities.base.storage.StorageOptions;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.S3Server;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.workflows.config.PipelineConfig;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
@@ -94,8 +94,8 @@ class LabelsInS3Test {
         put("set/train/labels/gate_0.txt", BOX);
         for (int frame = 0; frame < 5; frame++) {
             put("set/train/images/gate_" + frame + ".png", "");
-            Pictures.write(
-                    Pictures.moving(80, 60, frame, 2, 0), server.file("set/train/images/gate_" + frame + ".png"));
+            TestImages.write(
+                    TestImages.moving(80, 60, frame, 2, 0), server.file("set/train/images/gate_" + frame + ".png"));
         }
 
         assertThat(job.objects(read("set/train/labels", any -> {}))).containsExactly("0: 0 dog 10,6 20x12");

@@ -6,7 +6,7 @@ import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.classes.ClassDefinitions;
 import io.flowcut.activities.formats.labels.LabelSummary;
 import io.flowcut.activities.formats.labels.Shape;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.FixedConfig;
 import io.flowcut.workflows.config.PipelineConfig;
@@ -51,8 +51,8 @@ final class Prompted implements AutoCloseable {
     VideoSource video(String name) {
         Path frames = folder.resolve("videos").resolve(name);
         for (int i = 0; i < FRAMES && Files.notExists(frames.resolve("still" + (char) ('a' + i) + ".png")); i++) {
-            Pictures.write(
-                    Pictures.moving(80, 60, i, 2, 0),
+            TestImages.write(
+                    TestImages.moving(80, 60, i, 2, 0),
                     file("videos/" + name + "/still" + (char) ('a' + i) + ".png", ""));
         }
         return new VideoSource(name, Location.of(frames).uri(), Optional.empty());

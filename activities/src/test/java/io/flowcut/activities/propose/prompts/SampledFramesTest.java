@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flowcut.activities.base.storage.Location;
 import io.flowcut.activities.image.ImageEncoder;
 import io.flowcut.activities.image.RgbImage;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.workflows.video.VideoSource;
 import java.io.IOException;
@@ -32,7 +32,7 @@ class SampledFramesTest {
 
     /** A small bright square crosses a still ground. */
     private static RgbImage frame(int index) {
-        RgbImage image = Pictures.moving(160, 120, 0, 0, 0);
+        RgbImage image = TestImages.moving(160, 120, 0, 0, 0);
         for (int y = 50; y < 60; y++) {
             Arrays.fill(image.pixels(), 3 * (160 * y + 3 * index), 3 * (160 * y + 3 * index + 10), (byte) 255);
         }
@@ -94,7 +94,7 @@ class SampledFramesTest {
     void someOfTheFramesThatFfmpegNumberedFromOneAreFoundToo() throws IOException {
         for (int sample : List.of(1, 2, 4)) {
             job.file("stills/%04d.txt".formatted(sample), BOX);
-            Pictures.write(frame(10 * sample - 6), folder.resolve("stills/%04d.png".formatted(sample)));
+            TestImages.write(frame(10 * sample - 6), folder.resolve("stills/%04d.png".formatted(sample)));
         }
 
         assertThat(frames("stills", 0)).containsExactly(4, 14, 34);
@@ -108,8 +108,8 @@ class SampledFramesTest {
                 .hasMessageContainingAll("images are missing", "--prompts-step", "sampling rate");
         assertThat(frames("export", 12.5)).containsExactly(13, 25);
 
-        roboflow(1, Pictures.moving(160, 120, 5, 3, 1));
-        roboflow(2, Pictures.moving(160, 120, 9, 3, 1));
+        roboflow(1, TestImages.moving(160, 120, 5, 3, 1));
+        roboflow(2, TestImages.moving(160, 120, 9, 3, 1));
         assertThatThrownBy(() -> frames("export", 0))
                 .hasMessageContainingAll("were not found in clip", "--prompts-step");
     }

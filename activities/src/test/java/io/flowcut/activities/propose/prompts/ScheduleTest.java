@@ -18,7 +18,7 @@ class ScheduleTest {
 
     private String keyFrames = "";
 
-    private List<String> legs(String mot, double secondsAFrame, Integer... shots) {
+    private List<String> spans(String mot, double secondsAFrame, Integer... shots) {
         try (Prompted job = new Prompted(folder)) {
             job.file("gate.txt", mot);
             VideoSource video = job.read("gate.txt", "auto", "", List.of(), job.video("gate"))
@@ -29,9 +29,9 @@ class ScheduleTest {
                 Schedule schedule = new Schedule(
                         prompts, frame -> frame * secondsAFrame, List.of(shots), Prompted.FRAMES, () -> {});
                 keyFrames = schedule.keyFrames.toString();
-                return schedule.legs.stream()
-                        .map(leg ->
-                                leg.identity().number() + " " + leg.method() + " " + leg.from() + " to " + leg.last())
+                return schedule.spans.stream()
+                        .map(span -> span.identity().number() + " " + span.method() + " " + span.from() + " to "
+                                + span.last())
                         .toList();
             }
         }
@@ -43,14 +43,14 @@ class ScheduleTest {
 
     @Test
     void objectsOfTheFirstFrameAloneAreFollowedToTheEndOfItsShot() {
-        assertThat(legs(box(0, 4) + box(0, 6), 1 / 24.0, 0, 13))
+        assertThat(spans(box(0, 4) + box(0, 6), 1 / 24.0, 0, 13))
                 .containsExactly("4 FOLLOW 0 to 12", "6 FOLLOW 0 to 12");
         assertThat(keyFrames).startsWith("{0, 4, 8, 12, 13");
     }
 
     @Test
     void boxesOfNearFramesAreInterpolatedAndFadeWhereAFrameLacksThem() {
-        assertThat(legs(box(0, 1) + box(0, 2) + box(10, 1) + box(10, 3), 1 / 30.0, 0))
+        assertThat(spans(box(0, 1) + box(0, 2) + box(10, 1) + box(10, 3), 1 / 30.0, 0))
                 .containsExactlyInAnyOrder(
                         "1 INTERPOLATE 0 to 9",
                         "2 CARRY 0 to 5",
@@ -62,19 +62,19 @@ class ScheduleTest {
 
     @Test
     void betweenDistantPromptsAnObjectIsFollowedFromBothSides() {
-        assertThat(legs(box(2, 1) + box(19, 1), 1, 0))
+        assertThat(spans(box(2, 1) + box(19, 1), 1, 0))
                 .containsExactlyInAnyOrder("1 FOLLOW 2 to 0", "1 FOLLOW 2 to 10", "1 FOLLOW 19 to 11");
     }
 
     @Test
     void anObjectThatIsGivenOnceGoesOnWhereAnotherOneIsGiven() {
-        assertThat(legs(box(0, 1) + box(10, 2), 1, 0))
+        assertThat(spans(box(0, 1) + box(10, 2), 1, 0))
                 .containsExactlyInAnyOrder("1 FOLLOW 0 to 19", "2 FOLLOW 10 to 0", "2 FOLLOW 10 to 19");
     }
 
     @Test
     void objectsWithoutIdentitiesMeetHalfway() {
-        assertThat(legs(box(0, -1) + box(19, -1), 1, 0))
+        assertThat(spans(box(0, -1) + box(19, -1), 1, 0))
                 .containsExactlyInAnyOrder("0 FOLLOW 0 to 9", "0 FOLLOW 19 to 10");
     }
 
@@ -85,6 +85,6 @@ class ScheduleTest {
                 .mapToObj(frame -> box(frame, 1))
                 .collect(Collectors.joining());
 
-        assertThat(legs(dense, 1 / 30.0, 0)).isEmpty();
+        assertThat(spans(dense, 1 / 30.0, 0)).isEmpty();
     }
 }

@@ -81,7 +81,7 @@ class DenseCrfTest {
         }
     }
 
-    /** Spatial deviations of 3 and {@code far} pixels in a picture of this width, its longer side. */
+    /** Spatial deviations of 3 and {@code far} pixels in an image of this width, its longer side. */
     private static CrfConfig config(int width, double nearWeight, double far, double colour, double farWeight) {
         double scale = (double) DenseCrf.REFERENCE_SIDE / width;
         return new CrfConfig(true, 10, 0.9, 3 * scale, nearWeight, far * scale, colour, farWeight, 0.5, 1280, 0.2);
@@ -89,9 +89,9 @@ class DenseCrfTest {
 
     @ParameterizedTest
     @CsvSource({"1,1", "1,37", "37,1", "2,3", "33,65", "101,47", "128,96"})
-    void givesProbabilitiesForPicturesOfAnySize(int width, int height) {
+    void givesProbabilitiesForImagesOfAnySize(int width, int height) {
         Random random = new Random(width * 1000 + height);
-        RgbImage image = picture(random, width, height);
+        RgbImage image = image(random, width, height);
 
         List<RefinedMask> refined = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY)
                 .process(image, List.of(blob(random, width, height), blob(random, width, height)));
@@ -142,7 +142,7 @@ class DenseCrfTest {
     @ValueSource(ints = {2, 3, 4, 5, 7, 16})
     void refinesManyMasksAsItDoesEachAlone(int count) {
         Random random = new Random(count);
-        RgbImage image = picture(random, 53, 41);
+        RgbImage image = image(random, 53, 41);
         List<BinaryMask> masks = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             masks.add(blob(random, 53, 41));
@@ -159,24 +159,24 @@ class DenseCrfTest {
     }
 
     @Test
-    void keepsNothingOfEarlierPictures() {
+    void keepsNothingOfEarlierImages() {
         Random random = new Random(5);
-        RgbImage image = picture(random, 40, 30);
+        RgbImage image = image(random, 40, 30);
         BinaryMask mask = blob(random, 40, 30);
         float[] fresh = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY)
                 .process(image, List.of(mask))
                 .get(0)
                 .probability();
         DenseCrf used = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY);
-        used.process(picture(random, 70, 50), List.of(blob(random, 70, 50), blob(random, 70, 50)));
-        used.process(picture(random, 40, 30), List.of(blob(random, 40, 30)));
+        used.process(image(random, 70, 50), List.of(blob(random, 70, 50), blob(random, 70, 50)));
+        used.process(image(random, 40, 30), List.of(blob(random, 40, 30)));
 
         assertThat(used.process(image, List.of(mask)).get(0).probability()).isEqualTo(fresh);
     }
 
     @Test
     void keepsEmptyAndFullMasks() {
-        RgbImage image = picture(new Random(6), 64, 64);
+        RgbImage image = image(new Random(6), 64, 64);
         BinaryMask empty = BinaryMask.empty(64, 64);
         byte[] all = new byte[64 * 64];
         Arrays.fill(all, (byte) 1);
@@ -213,7 +213,7 @@ class DenseCrfTest {
     }
 
     @Test
-    void smoothsAMaskOnAConstantPicture() {
+    void smoothsAMaskOnAConstantImage() {
         byte[] pixels = new byte[3 * 90 * 70];
         Arrays.fill(pixels, (byte) 127);
         byte[] given = new byte[90 * 70];
@@ -232,7 +232,7 @@ class DenseCrfTest {
 
     @Test
     void refusesMasksThatDoNotFit() {
-        RgbImage image = picture(new Random(7), 8, 8);
+        RgbImage image = image(new Random(7), 8, 8);
         DenseCrf crf = new DenseCrf(CrfConfig.DEFAULT, Double.POSITIVE_INFINITY);
 
         assertThatThrownBy(() -> crf.process(image, List.of(BinaryMask.empty(8, 9))))
@@ -260,7 +260,7 @@ class DenseCrfTest {
     }
 
     /** Smooth colours with noise and a few edges. */
-    static RgbImage picture(Random random, int width, int height) {
+    static RgbImage image(Random random, int width, int height) {
         byte[] pixels = new byte[3 * width * height];
         int edge = random.nextInt(width);
         for (int i = 0; i < width * height; i++) {

@@ -110,7 +110,7 @@ class MaskRefinerTest {
 
     @Test
     void dropsMasksThatRefinementChangesTooMuch() {
-        // The picture's only edge is far inside the mask, so refinement shrinks or keeps it; the IoU decides.
+        // The image's only edge is far inside the mask, so refinement shrinks or keeps it; the IoU decides.
         RgbImage image = disc(160, 120, 22);
         FrameObject block = tokens("........", "..####..", "..####..", "..####..", "..####..", "........");
 
@@ -157,7 +157,7 @@ class MaskRefinerTest {
     @Test
     void refinesMoreMasksThanTheKernelHasChannels() {
         Random random = new Random(3);
-        RgbImage image = DenseCrfTest.picture(random, 90, 70);
+        RgbImage image = DenseCrfTest.image(random, 90, 70);
         List<FrameObject> many = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             byte[] tokens = new byte[20];
@@ -227,7 +227,7 @@ class MaskRefinerTest {
         return new MaskRefiner(OFF).process(image, List.of(given)).get(0).mask().iou(refined.mask());
     }
 
-    /** Deviations of 3 and 50 pixels in pictures of {@code side} pixels. */
+    /** Deviations of 3 and 50 pixels in images of {@code side} pixels. */
     private static CrfConfig config(double minIou, int maxSide, int side) {
         double scale = (double) DenseCrf.REFERENCE_SIDE / side;
         return new CrfConfig(true, 10, 0.9, 3 * scale, 7, 50 * scale, 5, 10, minIou, maxSide, 0.2);

@@ -13,7 +13,7 @@ import io.flowcut.activities.models.sam2.Sam;
 import io.flowcut.activities.models.store.ModelCard;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.workflows.video.Box;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -68,8 +68,8 @@ public final class SamSizes {
     }
 
     private static double iou(Sam sam, int side, Path davis, String clip) {
-        RgbImage frame = Pictures.read(davis.resolve("JPEGImages/480p/" + clip + "/00010.jpg"));
-        byte[] colours = Pictures.read(davis.resolve("Annotations/480p/" + clip + "/00010.png"))
+        RgbImage frame = TestImages.read(davis.resolve("JPEGImages/480p/" + clip + "/00010.jpg"));
+        byte[] colours = TestImages.read(davis.resolve("Annotations/480p/" + clip + "/00010.png"))
                 .pixels();
         BinaryMask truth = BinaryMask.where(
                 frame.width(),

@@ -23,10 +23,10 @@ class ClipCanvasTest {
                 .toList();
         ClipCanvas canvas = new ClipCanvas(1, SIDE, SIDE);
         canvas.place(
-                new ClipCanvas.Pictures(List.of(new RgbImage(SIDE, SIDE, new byte[3 * SIDE * SIDE])), List.of(), null),
+                new ClipCanvas.Images(List.of(new RgbImage(SIDE, SIDE, new byte[3 * SIDE * SIDE])), List.of(), null),
                 objects,
                 new ClipCanvas.ClipPlacement(false, 1, 0, 0));
-        byte[] rgb = canvas.clip(true).pictures().rgb();
+        byte[] rgb = canvas.clip(true).images().rgb();
         assertThat(IntStream.range(0, SIDE * SIDE).filter(i -> rgb[3 * i] != 0)).hasSize((260 - 255) * 16);
     }
 
@@ -39,7 +39,7 @@ class ClipCanvasTest {
         ClipCanvas.ClipPlacement whole = new ClipCanvas.ClipPlacement(false, 1, 0, 0);
         ClipCanvas canvas = new ClipCanvas(1, SIDE, width);
         canvas.place(
-                new ClipCanvas.Pictures(List.of(new RgbImage(width, SIDE, rgb)), List.of(), null),
+                new ClipCanvas.Images(List.of(new RgbImage(width, SIDE, rgb)), List.of(), null),
                 List.of(new Segment.SegmentObject(1, List.of(Rle.full(8, 1).placed(SIDE, 0, width, SIDE)))),
                 whole);
         canvas.mark(List.of(List.of(Rle.full(1, 1).placed(SIDE, 1, width, SIDE))), TrainingClip.DOUBTFUL, whole);
@@ -51,11 +51,11 @@ class ClipCanvasTest {
                 IntStream.range(40, 48).mapToObj(y -> y * width + 48).toList();
         assertThat(IntStream.range(0, width * SIDE).filter(i -> clip.masks()[i] != 0))
                 .isEqualTo(column);
-        assertThat(IntStream.range(0, width * SIDE).filter(i -> clip.pictures().rgb()[3 * i] == (byte) 255))
+        assertThat(IntStream.range(0, width * SIDE).filter(i -> clip.images().rgb()[3 * i] == (byte) 255))
                 .isEqualTo(column);
         assertThat(IntStream.range(0, width * SIDE).filter(i -> clip.marks()[i] != 0))
                 .containsExactly(47 * width + 49);
-        assertThat(clip.pictures().rgb()).startsWith(128, 128, 128);
+        assertThat(clip.images().rgb()).startsWith(128, 128, 128);
     }
 
     @Test
@@ -63,7 +63,7 @@ class ClipCanvasTest {
         ClipCanvas.ClipPlacement mirror = new ClipCanvas.ClipPlacement(true, 1, 0, 0);
         ClipCanvas canvas = new ClipCanvas(1, SIDE, SIDE);
         canvas.place(
-                new ClipCanvas.Pictures(List.of(new RgbImage(SIDE, SIDE, new byte[3 * SIDE * SIDE])), List.of(), null),
+                new ClipCanvas.Images(List.of(new RgbImage(SIDE, SIDE, new byte[3 * SIDE * SIDE])), List.of(), null),
                 List.of(new Segment.SegmentObject(1, List.of(Rle.full(4, 4).placed(0, 0, SIDE, SIDE)))),
                 mirror);
         canvas.mark(List.of(List.of(Rle.full(6, 1).placed(0, 0, SIDE, SIDE))), TrainingClip.DOUBTFUL, mirror);

@@ -31,7 +31,7 @@ class CrowdPasteTest {
                 int pixel = i;
                 boolean labelled = IntStream.range(0, clip.instances())
                         .anyMatch(k -> clip.masks()[clip.maskOffset(k, 0) + pixel] != 0);
-                wrong += labelled == (clip.pictures().rgb()[3 * i] != 0) ? 0 : 1;
+                wrong += labelled == (clip.images().rgb()[3 * i] != 0) ? 0 : 1;
             }
             // Slivers of fewer than 8 pixels lose their label.
             assertThat(wrong).isLessThan(16);

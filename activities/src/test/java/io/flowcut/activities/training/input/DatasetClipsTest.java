@@ -73,8 +73,8 @@ class DatasetClipsTest {
         int green = 0;
         int left = clip.width();
         for (int i = 0; i < clip.height() * clip.width(); i++) {
-            green = Math.max(green, clip.pictures().rgb()[3 * i + 1] & 0xff);
-            left = (clip.pictures().rgb()[3 * i] & 0xff) > 200 ? Math.min(left, i % clip.width()) : left;
+            green = Math.max(green, clip.images().rgb()[3 * i + 1] & 0xff);
+            left = (clip.images().rgb()[3 * i] & 0xff) > 200 ? Math.min(left, i % clip.width()) : left;
         }
         return green + "/" + left;
     }
@@ -99,10 +99,10 @@ class DatasetClipsTest {
             TrainingClip clip = clips.clip(0);
             int video = (Integer.parseInt(identity(clip).split("/")[0]) - RedBoxes.green(0)) / 10;
             int frame = (Integer.parseInt(identity(clip).split("/")[1]) - 10) / 3;
-            int bytes = clip.pictures().rgb().length / 2;
-            assertThat(Arrays.copyOfRange(clip.pictures().rgb(), 0, bytes))
+            int bytes = clip.images().rgb().length / 2;
+            assertThat(Arrays.copyOfRange(clip.images().rgb(), 0, bytes))
                     .isEqualTo(boxes.frame(video, frame).pixels());
-            assertThat(Arrays.copyOfRange(clip.pictures().rgb(), bytes, 2 * bytes))
+            assertThat(Arrays.copyOfRange(clip.images().rgb(), bytes, 2 * bytes))
                     .isEqualTo(boxes.frame(video, frame + 1).pixels());
             int at = clip.maskOffset(0, 1);
             assertThat(Arrays.copyOfRange(clip.masks(), at, at + bytes / 3))
@@ -124,21 +124,21 @@ class DatasetClipsTest {
             TrainingClip clip = clips.clip(0);
 
             assertThat(clip.masks()).isEqualTo(whole.masks());
-            byte[] expected = whole.pictures().rgb().clone();
+            byte[] expected = whole.images().rgb().clone();
             int pixels = expected.length / 3;
             for (int i = 0; i < pixels; i++) {
                 if (i % RedBoxes.WIDTH < RedBoxes.WIDTH / 2 && clip.masks()[i] + clip.masks()[pixels + i] == 0) {
                     Arrays.fill(expected, 3 * i, 3 * i + 3, (byte) 128);
                 }
             }
-            assertThat(clip.pictures().rgb())
+            assertThat(clip.images().rgb())
                     .isEqualTo(expected)
-                    .isNotEqualTo(whole.pictures().rgb());
+                    .isNotEqualTo(whole.images().rgb());
         }
     }
 
     @Test
-    void masksAndPicturesMoveTogether() {
+    void masksAndImagesMoveTogether() {
         int mirrored = 0;
         int cropped = 0;
         int bordered = 0;
@@ -160,7 +160,7 @@ class DatasetClipsTest {
 
     @Test
     @Tag("slow")
-    void whatPicturesShowMovesWithThem() {
+    void whatImagesShowMovesWithThem() {
         Map<String, Object> network = Map.of("height", 96, "width", 160, "look", true);
         Map<String, Object> loop = Map.of("seed", 3, "batch", 1);
         AugmentationConfig mirrored = new AugmentationConfig(1, 1, 1, 0, 0);
@@ -169,8 +169,8 @@ class DatasetClipsTest {
                         boxes.uri(), Configs.training(network, loop, NONE), storage, Runtimes.OBJECTNESS);
                 DatasetClips turned = DatasetClips.open(
                         boxes.uri(), Configs.training(network, loop, mirrored), storage, Runtimes.OBJECTNESS)) {
-            byte[] descriptors = plain.clip(0).pictures().descriptors();
-            byte[] mirror = turned.clip(0).pictures().descriptors();
+            byte[] descriptors = plain.clip(0).images().descriptors();
+            byte[] mirror = turned.clip(0).images().descriptors();
             assertThat(descriptors).hasSize(2 * (96 / ClipFrames.CELL) * row * PatchDescriptors.CHANNELS);
             byte[] back = new byte[mirror.length];
             for (int cell = 0; cell < mirror.length / PatchDescriptors.CHANNELS; cell++) {
@@ -192,9 +192,8 @@ class DatasetClipsTest {
         int wrong = 0;
         int objects = 0;
         for (int i = 0; i < pixels; i++) {
-            int coloured =
-                    (clip.pictures().rgb()[3 * i] & 0xff) + (clip.pictures().rgb()[3 * i + 2] & 0xff);
-            int green = clip.pictures().rgb()[3 * i + 1] & 0xff;
+            int coloured = (clip.images().rgb()[3 * i] & 0xff) + (clip.images().rgb()[3 * i + 2] & 0xff);
+            int green = clip.images().rgb()[3 * i + 1] & 0xff;
             boolean border = coloured == 256 && green == 128;
             int inside = 0;
             for (int k = 0; k < clip.instances(); k++) {
@@ -216,8 +215,8 @@ class DatasetClipsTest {
         long sum = 0;
         int count = 0;
         for (int i = 0; i < clip.height() * clip.width(); i++) {
-            if ((clip.pictures().rgb()[3 * i + channel] & 0xff) > 200
-                    && (clip.pictures().rgb()[3 * i + 1] & 0xff) < 50) {
+            if ((clip.images().rgb()[3 * i + channel] & 0xff) > 200
+                    && (clip.images().rgb()[3 * i + 1] & 0xff) < 50) {
                 sum += i % clip.width();
                 count++;
             }
@@ -228,9 +227,9 @@ class DatasetClipsTest {
     private static boolean borders(TrainingClip clip) {
         int grey = 0;
         for (int i = 0; i < clip.height() * clip.width(); i++) {
-            grey += clip.pictures().rgb()[3 * i] == (byte) 128
-                            && clip.pictures().rgb()[3 * i + 1] == (byte) 128
-                            && clip.pictures().rgb()[3 * i + 2] == (byte) 128
+            grey += clip.images().rgb()[3 * i] == (byte) 128
+                            && clip.images().rgb()[3 * i + 1] == (byte) 128
+                            && clip.images().rgb()[3 * i + 2] == (byte) 128
                     ? 1
                     : 0;
         }
@@ -250,12 +249,7 @@ class DatasetClipsTest {
                 TrainingClip clip = clips.clip(p);
                 int frame = clip.height() * clip.width();
                 assertThat(Arrays.equals(
-                                clip.pictures().rgb(),
-                                0,
-                                3 * frame,
-                                clip.pictures().rgb(),
-                                3 * frame,
-                                6 * frame))
+                                clip.images().rgb(), 0, 3 * frame, clip.images().rgb(), 3 * frame, 6 * frame))
                         .isTrue();
                 for (int k = 0; k < clip.instances(); k++) {
                     int first = clip.maskOffset(k, 0);
@@ -285,8 +279,7 @@ class DatasetClipsTest {
                 clips[p] = forward.clip(p);
                 assertSame(ahead.clip(p), clips[p]);
                 others += Arrays.equals(
-                                other.clip(p).pictures().rgb(),
-                                clips[p].pictures().rgb())
+                                other.clip(p).images().rgb(), clips[p].images().rgb())
                         ? 0
                         : 1;
             }
@@ -300,7 +293,7 @@ class DatasetClipsTest {
 
     private static void assertSame(TrainingClip actual, TrainingClip expected) {
         assertThat(actual.instances()).isEqualTo(expected.instances());
-        assertThat(Arrays.equals(actual.pictures().rgb(), expected.pictures().rgb()))
+        assertThat(Arrays.equals(actual.images().rgb(), expected.images().rgb()))
                 .isTrue();
         assertThat(Arrays.equals(actual.masks(), expected.masks())).isTrue();
     }

@@ -6,7 +6,7 @@ import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.objects.BinaryMask;
 import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.objects.Segment;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.activities.video.probe.VideoProber;
 import io.flowcut.workflows.config.ClassNames;
@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An assembled dataset in which pictures tell the masks: each video shows a box of pure red, and one of pure blue, that
+ * An assembled dataset in which images tell the masks: each video shows a box of pure red, and one of pure blue, that
  * move over a green of the video's own. Every two neighbouring frames are a segment.
  */
 public final class RedBoxes {
@@ -130,7 +130,7 @@ public final class RedBoxes {
 
     private String writeFolder(int video, String name) throws IOException {
         for (int t = 0; t < frames; t++) {
-            Pictures.write(frame(video, t), folder.resolve("%s/%05d.png".formatted(name, t)));
+            TestImages.write(frame(video, t), folder.resolve("%s/%05d.png".formatted(name, t)));
         }
         return name;
     }

@@ -111,7 +111,7 @@ class StreamingTest {
 
     @Test
     @Tag("slow")
-    void aLaterLegFetchesOnlyWhatItUses() throws Exception {
+    void aLaterIntervalFetchesOnlyWhatItUses() throws Exception {
         try (S3Server server = new S3Server(folder.resolve("s3"));
                 FaultyProxy counter = new FaultyProxy(server.port(), 0, 0)) {
             String base = "s3://" + S3Server.BUCKET;

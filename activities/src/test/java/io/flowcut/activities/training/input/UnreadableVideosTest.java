@@ -11,8 +11,8 @@ import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.base.storage.StorageOptions;
 import io.flowcut.activities.models.trained.ClipSource;
 import io.flowcut.activities.models.trained.WholeFrame;
-import io.flowcut.activities.testing.Pictures;
 import io.flowcut.activities.testing.Runtimes;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.workflows.config.AugmentationConfig;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.error.ErrorType;
@@ -65,7 +65,7 @@ class UnreadableVideosTest {
     }
 
     private void change(String video) throws IOException {
-        Pictures.write(boxes.frame(5, 1), folder.resolve(video + "/00000.png"));
+        TestImages.write(boxes.frame(5, 1), folder.resolve(video + "/00000.png"));
     }
 
     private ClipSource open(TrainingConfig config) {
@@ -78,7 +78,7 @@ class UnreadableVideosTest {
 
     private static List<String> digests(ClipSource clips) {
         return IntStream.range(0, CLIPS)
-                .mapToObj(position -> Sha256.of(clips.clip(position).pictures().rgb()))
+                .mapToObj(position -> Sha256.of(clips.clip(position).images().rgb()))
                 .toList();
     }
 

@@ -8,11 +8,11 @@ import io.flowcut.activities.testing.Runtimes;
 import io.flowcut.activities.testing.S3Server;
 import io.flowcut.activities.training.input.DatasetClips;
 import io.flowcut.activities.training.input.RedBoxes;
-import io.flowcut.activities.training.run.LegTrainer.LegLength;
+import io.flowcut.activities.training.run.IntervalTrainer.IntervalLength;
 import io.flowcut.workflows.config.Settings;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.training.RoundState;
-import io.flowcut.workflows.training.TrainingActivities.LegRequest;
+import io.flowcut.workflows.training.TrainingActivities.IntervalRequest;
 import io.flowcut.workflows.training.TrainingData;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -87,19 +87,19 @@ class TrainingInputBenchmark {
             FakeTraining backend = new FakeTraining();
             backend.stepMillis = 100;
             backend.realClips = Optional.of(() -> DatasetClips.open(dataset, config, storage, Runtimes.OBJECTNESS));
-            LegTrainer trainer = new LegTrainer(storage.artifacts(), backend, LegLength.STANDARD);
+            IntervalTrainer trainer = new IntervalTrainer(storage.artifacts(), backend, IntervalLength.STANDARD);
             TrainingData data = new TrainingData(dataset, "d".repeat(64), "boxes", 1, 1, "v".repeat(64));
             long start = System.nanoTime();
             RoundState state = RoundState.start(1, 1);
-            int legs = 0;
-            for (; state.step() < STEPS; legs++) {
-                state = trainer.run(new LegRequest(data, config, state, STEPS), heartbeat -> {})
+            int intervals = 0;
+            for (; state.step() < STEPS; intervals++) {
+                state = trainer.run(new IntervalRequest(data, config, state, STEPS), heartbeat -> {})
                         .state();
             }
             System.out.printf(
-                    "%d steps in %d legs on %d videos: %.1f s, %d requests%n",
+                    "%d steps in %d intervals on %d videos: %.1f s, %d requests%n",
                     STEPS,
-                    legs,
+                    intervals,
                     VIDEOS,
                     (System.nanoTime() - start) * 1e-9,
                     Files.readAllLines(log).size());

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DjlTrainingSessionTest {
     private static final TrainingConfig CONFIG = TinyTraining.config(20, 2, 2, 5, 32);
 
-    /** For half precision, at which a processor is slow. */
+    /** For half precision, at which for each core is slow. */
     private static final TrainingConfig SMALL = TinyTraining.config(20, 1, 1, 3, 16, 32, 64);
 
     @TempDir
@@ -163,7 +163,7 @@ class DjlTrainingSessionTest {
             public TrainingClip clip(long position) {
                 TrainingClip clip = shapes.clip(position);
                 return new TrainingClip(
-                        clip.frames(), clip.height(), clip.width(), clip.pictures(), List.of(), new byte[0], false);
+                        clip.frames(), clip.height(), clip.width(), clip.images(), List.of(), new byte[0], false);
             }
 
             @Override
@@ -187,8 +187,8 @@ class DjlTrainingSessionTest {
             session.advance();
             session.exportModel(folder);
         }
-        byte[] first = clips().clip(0).pictures().rgb();
-        byte[] second = clips().clip(1).pictures().rgb();
+        byte[] first = clips().clip(0).images().rgb();
+        byte[] second = clips().clip(1).images().rgb();
         try (DjlVideoMaskModel model = DjlVideoMaskModel.load(folder, Runtimes.pyTorch())) {
             List<List<ClipObject>> both = model.predict(List.of(clip(first), clip(second)));
             List<ClipObject> alone = model.predict(List.of(clip(second))).get(0);

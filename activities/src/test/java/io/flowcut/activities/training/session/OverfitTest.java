@@ -55,7 +55,7 @@ class OverfitTest {
             for (int i = 0; i < CLIPS; i++) {
                 TrainingClip clip = clips.clip(i);
                 List<ClipObject> prediction =
-                        model.predict(List.of(clip.pictures())).get(0);
+                        model.predict(List.of(clip.images())).get(0);
                 for (int k = 0; k < clip.instances(); k++) {
                     sum += best(clip, k, prediction);
                     objects++;

@@ -24,7 +24,7 @@ final class TinyTraining {
         return config(steps, batch, accumulation, queries, channels, HEIGHT, WIDTH);
     }
 
-    /** The same for clips of another size. */
+    /** The preset tiny for clips of another size. */
     static TrainingConfig config(
             int steps, int batch, int accumulation, int queries, int channels, int height, int width) {
         TrainingLoopConfig loop = TrainingLoopConfig.DEFAULT;
@@ -76,7 +76,7 @@ final class TinyTraining {
         return open(config, clips, manager(), DataType.FLOAT32);
     }
 
-    /** In half precision, as on a GPU; a processor is slow at it, and slower with threads that wait for each other. */
+    /** In half precision, as on a GPU; for each core is slow at it, and slower with threads that wait for each other. */
     static DjlTrainingSession openHalf(TrainingConfig config, ClipSource clips) {
         return open(config, clips, manager(), DataType.FLOAT16);
     }

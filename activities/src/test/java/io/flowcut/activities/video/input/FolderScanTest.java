@@ -9,7 +9,7 @@ import io.flowcut.activities.base.storage.OwnOutputs;
 import io.flowcut.activities.base.storage.Storage;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.workflows.config.FootageConfig;
 import io.flowcut.workflows.video.VideoSource;
@@ -45,13 +45,13 @@ class FolderScanTest {
         Path video = TestVideo.h264("mp4", 96, 64).write(folder.resolve("GX010001.MP4"), 3);
         Files.copy(video, folder.resolve("GL010001.LRV"));
         Files.move(
-                Pictures.write(Pictures.moving(96, 64, 0, 1, 1), folder.resolve("t.jpg")),
+                TestImages.write(TestImages.moving(96, 64, 0, 1, 1), folder.resolve("t.jpg")),
                 folder.resolve("GX010001.THM"));
         assertThat(ids()).containsExactly("GX010001");
     }
 
     @Test
-    void picturesOfUnusualKindsAreFramesWhereNothingElseIs() throws Exception {
+    void imagesOfUnusualKindsAreFramesWhereNothingElseIs() throws Exception {
         frame("bmp/0.bmp");
         frame("bmp/1.bmp");
         frame("bmp/masks/0.png");
@@ -144,7 +144,7 @@ class FolderScanTest {
     }
 
     private Path frame(String name) throws IOException {
-        return Pictures.write(Pictures.moving(96, 64, 0, 1, 1), folder.resolve(name));
+        return TestImages.write(TestImages.moving(96, 64, 0, 1, 1), folder.resolve(name));
     }
 
     private List<String> ids() {

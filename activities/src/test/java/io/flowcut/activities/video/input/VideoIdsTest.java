@@ -50,7 +50,7 @@ class VideoIdsTest {
     }
 
     @Test
-    void videosOfOneNameAreCalledByTheirPathsInAnyOrderAndCompany() {
+    void videosOfOneNameAreNamedByTheirPathsWhateverTheOrderAndTheOtherInputs() {
         assertThat(fresh("/v", "day2/cam.mp4", "day3/cam.mp4", "day3/door.mp4"))
                 .containsExactly("day2_cam", "day3_cam", "door");
         assertThat(fresh("s3://bucket/v", "day3/cam.mp4", "a/b/cam/frames", "day1/cam.mp4", "day2/cam.mp4"))

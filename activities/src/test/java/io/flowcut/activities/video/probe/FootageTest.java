@@ -14,7 +14,7 @@ import io.flowcut.activities.objects.Rle;
 import io.flowcut.activities.testing.Golden;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.SharedDecoders;
 import io.flowcut.activities.video.TestVideo;
@@ -159,7 +159,7 @@ class FootageTest {
     }
 
     @Test
-    void aNightSkyIsNoBarWhenSomethingFliesInIt() throws Exception {
+    void aNightSkyWithAMovingObjectIsNotCroppedAsABlackBar() throws Exception {
         Path video = video(
                 8,
                 frame -> painted(
@@ -303,7 +303,7 @@ class FootageTest {
 
     @ParameterizedTest
     @CsvSource({"pq.mp4, PQ", "hlg.mov, HLG"})
-    void hdrLooksLikeItsSdrTwinAndKeepsTheDigestOfItsFile(String file, String kind) throws IOException {
+    void hdrLooksLikeItsSdrCopyAndKeepsTheDigestOfItsFile(String file, String kind) throws IOException {
         Path cases = Golden.shared().resolve("cases/hdr").toAbsolutePath();
         RgbImage sdr = frame(probe(cases.resolve("sdr.mp4"), ""), 2);
 
@@ -330,7 +330,7 @@ class FootageTest {
         RgbImage last = frame(info, 7);
         assertThat(last.width()).isEqualTo(WIDTH);
         assertThat(TestVideo.difference(
-                        new RgbImage(160, 88, PlaneFilter.pixels(last, 160, 88)), Pictures.moving(160, 88, 3, 3, 1)))
+                        new RgbImage(160, 88, PlaneFilter.pixels(last, 160, 88)), TestImages.moving(160, 88, 3, 3, 1)))
                 .isLessThan(8);
     }
 
@@ -386,7 +386,7 @@ class FootageTest {
 
     @Test
     void masksGoBackToTheirPlaceWithoutWhatIsIgnored() throws Exception {
-        Pictures.write(
+        TestImages.write(
                 painted(
                         new RgbImage(WIDTH, HEIGHT, new byte[3 * WIDTH * HEIGHT]),
                         new Box(100, 40, 10, 10),
@@ -438,8 +438,8 @@ class FootageTest {
             """)
     void aChoiceThatTheVideoDoesNotHaveIsRefusedInOneLine(String footage, String message) throws Exception {
         Path video = video(4, frame -> scene(WIDTH, HEIGHT, 0));
-        Pictures.write(scene(32, 32, 0), folder.resolve("small.png"));
-        Pictures.write(new RgbImage(32, 32, new byte[3 * 32 * 32]), folder.resolve("black.png"));
+        TestImages.write(scene(32, 32, 0), folder.resolve("small.png"));
+        TestImages.write(new RgbImage(32, 32, new byte[3 * 32 * 32]), folder.resolve("black.png"));
 
         assertThatThrownBy(() -> probe(video, footage))
                 .isInstanceOf(FlowCutException.class)

@@ -19,46 +19,46 @@ class IdleFinderTest {
     @ValueSource(doubles = {0, 2, 5})
     void aPauseIsSkippedExceptForItsEnds(double noise) {
         BitSet idle = idle(
-                200, frame -> picture(0, frame < 10 ? 2 * frame : frame < 190 ? 20 : 2 * frame - 358, 12, 60, noise));
+                200, frame -> image(0, frame < 10 ? 2 * frame : frame < 190 ? 20 : 2 * frame - 358, 12, 60, noise));
 
         assertThat(idle).hasToString(range(31, 170));
     }
 
     @Test
     void noMarginIsKeptAtTheEndsOfAVideo() {
-        BitSet idle = idle(130, frame -> picture(0, 2 * frame - 110, frame >= 60 && frame < 70 ? 12 : 0, 60, 2));
+        BitSet idle = idle(130, frame -> image(0, 2 * frame - 110, frame >= 60 && frame < 70 ? 12 : 0, 60, 2));
 
         assertThat(idle.stream()).contains(1, 39, 91, 129).doesNotContain(0, 40, 65, 90);
     }
 
     @Test
     void aBriefRestIsNoPause() {
-        assertThat(idle(60, frame -> picture(0, 2 * Math.min(frame, 5) + 2 * Math.max(0, frame - 50), 12, 60, 2))
+        assertThat(idle(60, frame -> image(0, 2 * Math.min(frame, 5) + 2 * Math.max(0, frame - 50), 12, 60, 2))
                         .isEmpty())
                 .isTrue();
     }
 
     @Test
     void aSlowObjectIsNoPause() {
-        assertThat(idle(300, frame -> picture(0, 0.03 * frame, 12, 60, 3)).isEmpty())
+        assertThat(idle(300, frame -> image(0, 0.03 * frame, 12, 60, 3)).isEmpty())
                 .isTrue();
     }
 
     @Test
     void aSmallFaintObjectIsNoPause() {
-        assertThat(idle(200, frame -> picture(0, 0.3 * frame, 4, 20, 3)).isEmpty())
+        assertThat(idle(200, frame -> image(0, 0.3 * frame, 4, 20, 3)).isEmpty())
                 .isTrue();
     }
 
     @Test
     void aSlowPanIsNoPause() {
-        assertThat(idle(200, frame -> picture(0.05 * frame, 0, 0, 0, 3)).isEmpty())
+        assertThat(idle(200, frame -> image(0.05 * frame, 0, 0, 0, 3)).isEmpty())
                 .isTrue();
     }
 
     @Test
     void anObjectInOneFrameEndsAPause() {
-        BitSet idle = idle(200, frame -> picture(0, 30, frame == 100 ? 6 : 0, 40, 3));
+        BitSet idle = idle(200, frame -> image(0, 30, frame == 100 ? 6 : 0, 40, 3));
 
         assertThat(idle.nextClearBit(1)).isEqualTo(80);
         assertThat(idle.nextSetBit(80)).isEqualTo(122);
@@ -79,7 +79,7 @@ class IdleFinderTest {
     }
 
     /** A wall with waves that is shifted by {@code pan}, and a square at {@code left} that is lighter by {@code contrast}. */
-    private SmallImage picture(double pan, double left, int side, int contrast, double noise) {
+    private SmallImage image(double pan, double left, int side, int contrast, double noise) {
         byte[] levels = new byte[WIDTH * HEIGHT];
         for (int i = 0; i < levels.length; i++) {
             int x = i % WIDTH;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flowcut.activities.image.RgbImage;
 import io.flowcut.activities.testing.LocalStorage;
 import io.flowcut.activities.testing.MemoryStore;
-import io.flowcut.activities.testing.Pictures;
+import io.flowcut.activities.testing.TestImages;
 import io.flowcut.activities.video.FrameSource;
 import io.flowcut.activities.video.TestVideo;
 import io.flowcut.activities.video.VideoIndex;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RepeatFinderTest {
     private static final int WIDTH = 320;
     private static final int HEIGHT = 176;
-    private static final RgbImage WALL = Pictures.moving(WIDTH, HEIGHT, 0, 0, 0);
+    private static final RgbImage WALL = TestImages.moving(WIDTH, HEIGHT, 0, 0, 0);
 
     @TempDir
     Path folder;
@@ -131,7 +131,7 @@ class RepeatFinderTest {
     @Test
     void framesOfAFolderRepeatToo() {
         for (int frame = 0; frame < 8; frame++) {
-            Pictures.write(square(2 * (frame / 2), 0), folder.resolve("frames/" + frame + ".jpg"));
+            TestImages.write(square(2 * (frame / 2), 0), folder.resolve("frames/" + frame + ".jpg"));
         }
         VideoInfo info = prober.probe(source(folder.resolve("frames")));
         assertThat(places(info)).containsExactly(0, 2, 4, 6);
@@ -165,7 +165,7 @@ class RepeatFinderTest {
 
     /** A textured square of 24 pixels that stands so far to the right before a still, textured wall, with noise of so many levels. */
     private RgbImage square(double x, double noise) {
-        RgbImage object = Pictures.moving(WIDTH, HEIGHT, 1, 60 + x, 70);
+        RgbImage object = TestImages.moving(WIDTH, HEIGHT, 1, 60 + x, 70);
         byte[] pixels = WALL.pixels().clone();
         for (int p = 0; p < WIDTH * HEIGHT; p++) {
             double left = p % WIDTH - 60 - x;

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a job, unless the same is at work or done. One that failed or was cancelled is started anew, and finds in the store what is finished. So is one that is done, when its
+ * Starts a job, unless the same is at work or done. One that failed or was cancelled is started again, and finds in the store what is finished. So is one that is done, when its
  * input files have changed since. The claim on the output folder makes submissions of the same job take turns.
  *
  * @param order which job's steps go first, where the user has said so; its videos and their steps inherit it
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 record WorkflowStarter(JobSession session, Submission<?> submission, Optional<Priority> order) {
     private static final Logger LOG = LoggerFactory.getLogger(WorkflowStarter.class);
 
-    /** How long a job that is started anew may take to stop; a step whose worker is gone holds it up for its heartbeat timeout. */
+    /** How long a job that is started again may take to stop; a step whose worker is gone holds it up for its heartbeat timeout. */
     private static final long CANCELLATION_MINUTES = 5;
 
     /** @throws FlowCutException of type Config when another job owns the output, or this one is at work on inputs that have changed, and is not to run again */
@@ -78,7 +78,7 @@ record WorkflowStarter(JobSession session, Submission<?> submission, Optional<Pr
         return session.service().client();
     }
 
-    /** Why a running job has to start anew, if it has to. */
+    /** Why a running job has to start again, if it has to. */
     private Optional<String> change(WorkflowExecutionDescription run, Map<String, String> inputs, boolean again) {
         String remedy = "; --again cancels and restarts it, reusing what is finished";
         if (!hasInputs(run, inputs)) {

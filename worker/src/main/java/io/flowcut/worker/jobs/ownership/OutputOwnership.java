@@ -241,7 +241,7 @@ public final class OutputOwnership implements AutoCloseable {
             return new Ended(JobEnd.finished(claim.renewed()));
         }
         boolean sameJob = durable && other.job().equals(owner.job());
-        // The service may have been started anew without its data. The workers of another one would renew the claim.
+        // The service may have been started again without its data. The workers of another one would renew the claim.
         Duration lease = sameJob ? Claim.PROCESS_LEASE : JOB_LEASE;
         if (isOfThisService(other) || claim.isOlderThan(lease, now)) {
             return new Ended(JobEnd.stopped(claim.renewed(), "its Temporal service has lost the job"));

@@ -31,7 +31,7 @@ import io.flowcut.workflows.request.SelfTrainStage;
 import io.flowcut.workflows.select.SelectionOverview;
 import io.flowcut.workflows.training.RoundResult;
 import io.flowcut.workflows.training.StepReport;
-import io.flowcut.workflows.training.TrainingActivities.LegHeartbeat;
+import io.flowcut.workflows.training.TrainingActivities.IntervalHeartbeat;
 import io.flowcut.workflows.training.TrainingActivities.PublishRequest;
 import io.flowcut.workflows.training.TrainingProgress;
 import io.flowcut.workflows.training.Validation;
@@ -187,8 +187,8 @@ public final class StatusReader {
             case LABELLING -> videos = RecordedVideos.of(client, workflow).orElse(null);
             case TRAINING ->
                 trainingHeartbeat(workflow)
-                        .filter(leg -> leg.step() > 0)
-                        .ifPresent(leg -> work = new Work("steps trained", leg.step(), 0));
+                        .filter(interval -> interval.step() > 0)
+                        .ifPresent(interval -> work = new Work("steps trained", interval.step(), 0));
             case SELF_TRAINING ->
                 workflow.getRawDescription().getPendingChildrenList().stream()
                         .findFirst()
@@ -319,9 +319,9 @@ public final class StatusReader {
 
     private JobStatus training() {
         TrainingProgress progress = query(client.newWorkflowStub(TrainModel.class, id)::training);
-        // Its workflow only knows of finished legs.
-        Optional<LegHeartbeat> leg = trainingHeartbeat(execution);
-        Optional<StepReport> last = leg.flatMap(LegHeartbeat::report).or(progress::report);
+        // Its workflow only knows of finished intervals.
+        Optional<IntervalHeartbeat> interval = trainingHeartbeat(execution);
+        Optional<StepReport> last = interval.flatMap(IntervalHeartbeat::report).or(progress::report);
         long steps = last.map(StepReport::step).orElse(progress.step());
         count("steps", steps, progress.steps(), perSecond(last));
         if (progress.steps() == 0 && steps > 0) {
@@ -338,10 +338,10 @@ public final class StatusReader {
         return status(progress.progress().state(), progress.progress().stage(), "");
     }
 
-    private Optional<LegHeartbeat> trainingHeartbeat(WorkflowExecutionDescription workflow) {
+    private Optional<IntervalHeartbeat> trainingHeartbeat(WorkflowExecutionDescription workflow) {
         PendingTasks tasks = pending(workflow);
-        return tasks.heartbeat("TrainLeg", LegHeartbeat.class)
-                .or(() -> tasks.heartbeat("RunTrainer", LegHeartbeat.class));
+        return tasks.heartbeat("TrainLeg", IntervalHeartbeat.class)
+                .or(() -> tasks.heartbeat("RunTrainer", IntervalHeartbeat.class));
     }
 
     private static Training training(

@@ -17,7 +17,7 @@ class JobStatusTest {
     }
 
     @Test
-    void finishedFramesGoDownOnlyWhenTheVideosAreLabelledAnew() {
+    void finishedFramesGoDownOnlyWhenTheVideosAreLabelledAgain() {
         assertThat(status(2, 210).notBehind(status(2, 290))).isEqualTo(status(2, 290));
         assertThat(status(3, 300).notBehind(status(2, 290))).isEqualTo(status(3, 300));
         assertThat(status(0, 10).notBehind(status(3, 390))).isEqualTo(status(0, 10));

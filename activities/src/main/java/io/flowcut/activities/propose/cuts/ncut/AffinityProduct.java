@@ -7,7 +7,7 @@ import org.bytedeco.openblas.global.openblas_nolapack;
 
 /**
  * Product of a feature matrix with its own transpose, thresholded: one bit for each pair of tokens whose affinity exceeds
- * tau. The same bits come out on every processor: an affinity near tau counts as the inner product of 32-bit floats that is
+ * tau. The same bits come out on every CPU: an affinity near tau counts as the inner product of 32-bit floats that is
  * summed from the first feature to the last by fused multiply-adds.
  *
  * <p>OpenBLAS multiplies tiles of the upper triangle, which are turned into bits while they are in the cache. It adds in an

@@ -25,7 +25,7 @@ class FeaturesStepTest {
     private final FakeVideo video = new FakeVideo(12);
     private int extractorsOpen;
 
-    /** Features of the picture: the index of the frame; of the flow: where it leads. */
+    /** Features of the image: the index of the frame; of the flow: where it leads. */
     private class FakeExtractor implements FeatureExtractor {
         FakeExtractor() {
             extractorsOpen++;

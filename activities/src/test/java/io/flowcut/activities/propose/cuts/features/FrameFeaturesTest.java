@@ -13,11 +13,11 @@ class FrameFeaturesTest {
 
     private static FrameFeatures random(int rows, int columns, int rgb, int flow) {
         Random random = new Random(1);
-        float[] picture = new float[rows * columns * rgb];
+        float[] image = new float[rows * columns * rgb];
         float[] vectors = new float[rows * columns * flow];
         float[] motion = new float[rows * columns];
-        for (int i = 0; i < picture.length; i++) {
-            picture[i] = 2 * random.nextFloat() - 1;
+        for (int i = 0; i < image.length; i++) {
+            image[i] = 2 * random.nextFloat() - 1;
         }
         for (int i = 0; i < vectors.length; i++) {
             vectors[i] = 100 * random.nextFloat();
@@ -25,7 +25,7 @@ class FrameFeaturesTest {
         for (int i = 0; i < motion.length; i++) {
             motion[i] = random.nextFloat();
         }
-        return new FrameFeatures(rows, columns, picture, vectors, motion);
+        return new FrameFeatures(rows, columns, image, vectors, motion);
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param dx motion of the background, that is of the camera, in pixels a frame
  */
 record MovingScene(int width, int height, int dx, int dy, List<Box> boxes) {
-    /** A box, where it lies in frame 0, and its own motion in the picture. */
+    /** A box, where it lies in frame 0, and its own motion in the image. */
     record Box(int x, int y, int width, int height, int dx, int dy) {
         boolean covers(int px, int py) {
             int u = px - x;

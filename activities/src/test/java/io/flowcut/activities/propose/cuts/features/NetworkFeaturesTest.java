@@ -38,7 +38,7 @@ class NetworkFeaturesTest {
 
     private final Random random = new Random(1);
 
-    private RgbImage picture() {
+    private RgbImage image() {
         byte[] pixels = new byte[3 * WIDTH * HEIGHT];
         random.nextBytes(pixels);
         return new RgbImage(WIDTH, HEIGHT, pixels);
@@ -52,16 +52,16 @@ class NetworkFeaturesTest {
         return new FlowField(WIDTH, HEIGHT, vectors);
     }
 
-    private static float[] expected(RgbImage picture) {
-        int pixels = picture.width() * picture.height();
+    private static float[] expected(RgbImage image) {
+        int pixels = image.width() * image.height();
         float[] values = new float[3 * pixels];
         for (int i = 0; i < pixels; i++) {
             for (int channel = 0; channel < 3; channel++) {
-                double value = (picture.pixels()[3 * i + channel] & 0xff) / 255.0;
+                double value = (image.pixels()[3 * i + channel] & 0xff) / 255.0;
                 values[channel * pixels + i] = (float) ((value - MEAN[channel]) / DEVIATION[channel]);
             }
         }
-        Tensor input = new Tensor(new long[] {1, 3, picture.height(), picture.width()}, values);
+        Tensor input = new Tensor(new long[] {1, 3, image.height(), image.width()}, values);
         try (Network<Graph> network = Runtimes.graph(TestData.golden("vit"), Engines.PYTORCH)) {
             return Runtimes.run(network, List.of(input)).values();
         }
@@ -87,11 +87,11 @@ class NetworkFeaturesTest {
     void givesTheKeysOfFrameAndFlowWheel(String model) {
         FlowField forward = field();
         FrameContext first =
-                new FrameContext(picture(), new FlowPair(Optional.of(forward), Optional.empty()), Optional.empty());
-        FrameContext still = new FrameContext(picture(), FlowPair.NONE, Optional.empty());
+                new FrameContext(image(), new FlowPair(Optional.of(forward), Optional.empty()), Optional.empty());
+        FrameContext still = new FrameContext(image(), FlowPair.NONE, Optional.empty());
         FlowField backward = field();
         FrameContext last =
-                new FrameContext(picture(), new FlowPair(Optional.empty(), Optional.of(backward)), Optional.empty());
+                new FrameContext(image(), new FlowPair(Optional.empty(), Optional.of(backward)), Optional.empty());
         try (ModelRuntime runtime = runtime();
                 NetworkFeatures dino = features(runtime, model, "64x96")) {
             List<FrameFeatures> features = dino.extractAll(List.of(first, still, last));
@@ -114,7 +114,7 @@ class NetworkFeaturesTest {
     @ParameterizedTest
     @CsvSource({"auto, 60, 60", "480x480, 60, 60", "64x128, 8, 16", "fit80, 10, 15"})
     void laysTheGridThatTheSizeAsksFor(String size, int rows, int columns) {
-        FrameContext still = new FrameContext(picture(), FlowPair.NONE, Optional.empty());
+        FrameContext still = new FrameContext(image(), FlowPair.NONE, Optional.empty());
         try (ModelRuntime runtime = runtime();
                 NetworkFeatures dino = features(runtime, "vit", size)) {
             FrameFeatures features = dino.extractAll(List.of(still)).get(0);

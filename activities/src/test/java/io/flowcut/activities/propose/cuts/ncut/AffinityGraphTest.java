@@ -41,7 +41,7 @@ class AffinityGraphTest {
         for (int i = 0; i < b.length; i++) {
             b[i] = (float) random.nextGaussian();
         }
-        // One token without features of the picture, one without any.
+        // One token without features of the image, one without any.
         Arrays.fill(a, 0, rgb, 0);
         if (rows * columns > 2) {
             Arrays.fill(a, 2 * rgb, 3 * rgb, 0);

@@ -62,7 +62,7 @@ class MaskScoreTest {
     }
 
     @Test
-    void ringStopsAtTheBorderOfThePicture() {
+    void ringStopsAtTheBorderOfTheImage() {
         FrameFeatures frame =
                 new FrameFeatures(2, 3, new float[6], new float[6], new float[] {1, 0.5f, 0.25f, 0, 0.5f, 0.75f});
         byte[] mask = {1, 0, 0, 0, 0, 0};

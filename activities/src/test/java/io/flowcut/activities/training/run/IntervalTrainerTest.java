@@ -7,15 +7,15 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.flowcut.activities.base.step.StepStoppedException;
 import io.flowcut.activities.base.storage.FileArtifactStore;
 import io.flowcut.activities.testing.FakeTraining;
-import io.flowcut.activities.training.run.LegTrainer.LegLength;
+import io.flowcut.activities.training.run.IntervalTrainer.IntervalLength;
 import io.flowcut.workflows.ArtifactRef;
 import io.flowcut.workflows.config.TrainingConfig;
 import io.flowcut.workflows.config.TrainingLoopConfig;
 import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundState;
-import io.flowcut.workflows.training.TrainingActivities.LegRequest;
-import io.flowcut.workflows.training.TrainingActivities.LegResult;
+import io.flowcut.workflows.training.TrainingActivities.IntervalRequest;
+import io.flowcut.workflows.training.TrainingActivities.IntervalResult;
 import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
 import io.flowcut.workflows.training.TrainingData;
 import io.flowcut.workflows.training.Validation;
@@ -33,9 +33,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LegTrainerTest {
-    private static final LegLength ENDLESS =
-            new LegLength(Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1), 1);
+class IntervalTrainerTest {
+    private static final IntervalLength ENDLESS =
+            new IntervalLength(Duration.ofDays(1), Duration.ofDays(1), Duration.ofDays(1), 1);
     private static final TrainingData DATA =
             new TrainingData("file:/data/", "d".repeat(64), "set", 7, 3, "v".repeat(64));
 
@@ -54,8 +54,8 @@ class LegTrainerTest {
         store = new FileArtifactStore(folder.resolve("store"));
     }
 
-    private LegTrainer trainer(LegLength length) {
-        return new LegTrainer(store, backend, length);
+    private IntervalTrainer trainer(IntervalLength length) {
+        return new IntervalTrainer(store, backend, length);
     }
 
     private List<Curve.Point> curve(RoundState state) {
@@ -88,19 +88,19 @@ class LegTrainerTest {
         return new TrainingConfig(d.network(), loop, d.augmentation(), d.rounds());
     }
 
-    private static LegRequest leg(RoundState from, int steps, long until) {
-        return new LegRequest(DATA, config(steps), from, until);
+    private static IntervalRequest interval(RoundState from, int steps, long until) {
+        return new IntervalRequest(DATA, config(steps), from, until);
     }
 
     private RoundState prepared(int steps) {
         return trainer(ENDLESS).prepare(new RoundRequest(DATA, config(steps), RoundState.start(1, 1), ""));
     }
 
-    private byte[] weights(LegResult result) {
+    private byte[] weights(IntervalResult result) {
         return weights(store, result);
     }
 
-    private static byte[] weights(FileArtifactStore store, LegResult result) {
+    private static byte[] weights(FileArtifactStore store, IntervalResult result) {
         return new StoredFolder(store)
                 .files(result.model().orElseThrow()).stream()
                         .filter(file -> file.name().equals("model.safetensors"))
@@ -113,8 +113,8 @@ class LegTrainerTest {
         FileArtifactStore another = new FileArtifactStore(folder.resolve("undisturbed"));
         return weights(
                 another,
-                new LegTrainer(another, backend, ENDLESS)
-                        .run(leg(RoundState.start(1, 1), steps, steps), heartbeat -> {}));
+                new IntervalTrainer(another, backend, ENDLESS)
+                        .run(interval(RoundState.start(1, 1), steps, steps), heartbeat -> {}));
     }
 
     @Test
@@ -123,7 +123,7 @@ class LegTrainerTest {
         prepared(10);
         RoundState resumed = trainer(ENDLESS).prepare(later);
         assertThat(resumed.startedMillis()).isEqualTo(1);
-        trainer(ENDLESS).run(leg(resumed, 10, 10), heartbeat -> {});
+        trainer(ENDLESS).run(interval(resumed, 10, 10), heartbeat -> {});
         assertThat(trainer(ENDLESS).prepare(later).startedMillis()).isEqualTo(1);
 
         backend.weights = () -> Optional.of("w".repeat(64));
@@ -132,27 +132,29 @@ class LegTrainerTest {
 
     @Test
     void aCheckpointOfOtherInitialWeightsIsNotContinuedEvenBesideOneOfThePresentWeights() {
-        RoundState before =
-                trainer(ENDLESS).run(leg(prepared(30), 30, 20), heartbeat -> {}).state();
+        RoundState before = trainer(ENDLESS)
+                .run(interval(prepared(30), 30, 20), heartbeat -> {})
+                .state();
         backend.weights = () -> Optional.of("w".repeat(64));
-        trainer(ENDLESS).run(leg(prepared(30), 30, 10), heartbeat -> {});
+        trainer(ENDLESS).run(interval(prepared(30), 30, 10), heartbeat -> {});
 
-        assertThatThrownBy(() -> trainer(ENDLESS).run(leg(before, 30, 30), heartbeat -> {}))
+        assertThatThrownBy(() -> trainer(ENDLESS).run(interval(before, 30, 30), heartbeat -> {}))
                 .isInstanceOfSatisfying(
                         FlowCutException.class, e -> assertThat(e.type()).isEqualTo(ErrorType.LOST_ARTIFACT))
                 .hasMessageContaining("other initial weights");
     }
 
     @Test
-    void theCurveTellsHowLongAllLegsHaveWaitedForData() {
+    void theCurveTellsHowLongAllIntervalsHaveWaitedForData() {
         backend.realClips = Optional.of(() -> {
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
             return new FakeTraining().clips("", config(20));
         });
-        RoundState first =
-                trainer(ENDLESS).run(leg(prepared(20), 20, 10), heartbeat -> {}).state();
-        List<Curve.Point> curve =
-                curve(trainer(ENDLESS).run(leg(first, 20, 20), heartbeat -> {}).state());
+        RoundState first = trainer(ENDLESS)
+                .run(interval(prepared(20), 20, 10), heartbeat -> {})
+                .state();
+        List<Curve.Point> curve = curve(
+                trainer(ENDLESS).run(interval(first, 20, 20), heartbeat -> {}).state());
 
         assertThat(curve).extracting(point -> point.values().get(Curve.SECONDS)).isSorted();
         Map<String, Double> last = curve.getLast().values();
@@ -164,13 +166,13 @@ class LegTrainerTest {
     void killedFiveTimesItEndsWithTheSameWeightsAndEveryStepOnceInTheCurve() {
         byte[] expected = undisturbed(200);
         Random random = new Random(3);
-        LegResult result = null;
+        IntervalResult result = null;
         int kills = 0;
         while (result == null) {
             long dies = kills < 5 ? 20 + random.nextInt(15) : Long.MAX_VALUE;
             long[] taken = new long[1];
             try {
-                result = trainer(ENDLESS).run(leg(prepared(200), 200, 200), heartbeat -> {
+                result = trainer(ENDLESS).run(interval(prepared(200), 200, 200), heartbeat -> {
                     if (++taken[0] >= dies) {
                         throw new Killed();
                     }
@@ -191,7 +193,7 @@ class LegTrainerTest {
     @Test
     void whenItShallStopItKeepsTheLastStep() {
         StepStoppedException drained = new StepStoppedException(StepStoppedException.Reason.DRAINING, "drained");
-        assertThatThrownBy(() -> trainer(ENDLESS).run(leg(prepared(100), 100, 100), heartbeat -> {
+        assertThatThrownBy(() -> trainer(ENDLESS).run(interval(prepared(100), 100, 100), heartbeat -> {
                     if (heartbeat.step() == 34) {
                         throw drained;
                     }
@@ -199,14 +201,14 @@ class LegTrainerTest {
                 .isSameAs(drained);
         assertThat(prepared(100).step()).isEqualTo(34);
         long before = backend.steps.get();
-        LegResult cancelled = trainer(ENDLESS).run(leg(prepared(100), 100, 100), heartbeat -> {
+        IntervalResult cancelled = trainer(ENDLESS).run(interval(prepared(100), 100, 100), heartbeat -> {
             if (heartbeat.step() == 57) {
                 throw new StepStoppedException(StepStoppedException.Reason.CANCELLED, "cancelled");
             }
         });
         assertThat(cancelled.state().step()).isEqualTo(57);
         assertThat(cancelled.model()).isEmpty();
-        LegResult end = trainer(ENDLESS).run(leg(cancelled.state(), 100, 100), heartbeat -> {});
+        IntervalResult end = trainer(ENDLESS).run(interval(cancelled.state(), 100, 100), heartbeat -> {});
         assertThat(backend.steps.get() - before).isEqualTo(66);
         assertThat(weights(end)).isEqualTo(undisturbed(100));
     }
@@ -214,13 +216,13 @@ class LegTrainerTest {
     @Test
     void aLossThatIsNotFiniteGoesBackToTheCheckpoint() {
         backend.bad = step -> step == 28;
-        LegResult bad = trainer(ENDLESS).run(leg(prepared(50), 50, 50), heartbeat -> {});
+        IntervalResult bad = trainer(ENDLESS).run(interval(prepared(50), 50, 50), heartbeat -> {});
         assertThat(bad.trouble()).contains("step 28: the loss is NaN");
         assertThat(bad.state().step()).isEqualTo(20);
         assertThat(bad.model()).isEmpty();
         RoundState half = new RoundState(
                 1, 1, 20, bad.state().checkpoint(), 0.5, 1, Optional.empty(), Optional.empty(), 0, Optional.empty());
-        LegResult good = trainer(ENDLESS).run(leg(half, 50, 50), heartbeat -> {});
+        IntervalResult good = trainer(ENDLESS).run(interval(half, 50, 50), heartbeat -> {});
         assertThat(good.state().step()).isEqualTo(50);
         // The halved rate belongs to what a new process finds.
         assertThat(prepared(50).rateScale()).isEqualTo(0.5);
@@ -228,23 +230,23 @@ class LegTrainerTest {
     }
 
     @Test
-    void aLegEndsByItselfAtACheckpoint() {
-        LegResult first = trainer(new LegLength(Duration.ofDays(1), Duration.ZERO, Duration.ofDays(1), 0))
-                .run(leg(prepared(100), 100, 100), heartbeat -> {});
+    void anIntervalEndsByItselfAtACheckpoint() {
+        IntervalResult first = trainer(new IntervalLength(Duration.ofDays(1), Duration.ZERO, Duration.ofDays(1), 0))
+                .run(interval(prepared(100), 100, 100), heartbeat -> {});
         assertThat(first.state().step()).isEqualTo(10);
         assertThat(first.model()).isEmpty();
     }
 
     @Test
-    void figuresBetweenTwoLegsStandInTheCurve() {
-        LegResult first = trainer(ENDLESS).run(leg(prepared(100), 100, 20), heartbeat -> {});
+    void metricsBetweenTwoIntervalsAppearInTheCurve() {
+        IntervalResult first = trainer(ENDLESS).run(interval(prepared(100), 100, 20), heartbeat -> {});
         Validation figures = new Validation(20, 77, 0.5, 0.25, 3, Optional.empty());
         RoundState s = first.state();
         RoundState judged =
                 new RoundState(1, 1, 20, s.checkpoint(), 1, 0, Optional.of(figures), Optional.empty(), 0, s.report());
         assertFigureOnce(judged);
         assertFigureOnce(
-                trainer(ENDLESS).run(leg(judged, 100, 40), heartbeat -> {}).state());
+                trainer(ENDLESS).run(interval(judged, 100, 40), heartbeat -> {}).state());
     }
 
     private void assertFigureOnce(RoundState state) {
@@ -259,12 +261,12 @@ class LegTrainerTest {
 
     @Test
     void aProcessThatWasTakenForDeadDoesNotGoOn() {
-        LegTrainer slow = trainer(ENDLESS);
+        IntervalTrainer slow = trainer(ENDLESS);
         RoundState start = prepared(100);
-        assertThatThrownBy(() -> slow.run(leg(start, 100, 100), heartbeat -> {
+        assertThatThrownBy(() -> slow.run(interval(start, 100, 100), heartbeat -> {
                     if (heartbeat.step() == 15) {
                         // Another process takes over and comes further.
-                        new LegTrainer(store, backend, ENDLESS).run(leg(prepared(100), 100, 50), alive -> {});
+                        new IntervalTrainer(store, backend, ENDLESS).run(interval(prepared(100), 100, 50), alive -> {});
                     }
                 }))
                 .isInstanceOf(StepStoppedException.class)
@@ -274,7 +276,7 @@ class LegTrainerTest {
 
     @Test
     void onlyTheLastCheckpointStays() throws IOException {
-        LegResult result = trainer(ENDLESS).run(leg(prepared(100), 100, 100), heartbeat -> {});
+        IntervalResult result = trainer(ENDLESS).run(interval(prepared(100), 100, 100), heartbeat -> {});
         try (Stream<Path> objects = Files.walk(folder.resolve("store").resolve("objects"))) {
             // Checkpoint, its state, its curve; the model, in two files and their list.
             assertThat(objects.filter(Files::isRegularFile)).hasSize(6);
@@ -284,7 +286,7 @@ class LegTrainerTest {
 
     @Test
     void aDamagedCheckpointIsLeftOut() throws IOException {
-        trainer(ENDLESS).run(leg(prepared(100), 100, 50), heartbeat -> {});
+        trainer(ENDLESS).run(interval(prepared(100), 100, 50), heartbeat -> {});
         ArtifactRef checkpoint = prepared(100).checkpoint().orElseThrow();
         Path object = store.file(checkpoint);
         Files.delete(object);
@@ -295,7 +297,7 @@ class LegTrainerTest {
     @Test
     void otherWeightsUnderTheSameNameAreTrainedFromTheStart() {
         backend.weights = () -> Optional.of("monday");
-        trainer(ENDLESS).run(leg(prepared(20), 20, 20), beat -> {});
+        trainer(ENDLESS).run(interval(prepared(20), 20, 20), beat -> {});
         assertThat(prepared(20).step()).isEqualTo(20);
 
         backend.weights = () -> Optional.of("tuesday");
@@ -303,16 +305,16 @@ class LegTrainerTest {
     }
 
     @Test
-    void aWorkerWithoutTheWeightsLeavesItToTheFirstLegToFindTheCheckpoint() {
+    void aWorkerWithoutTheWeightsLeavesItToTheFirstIntervalToFindTheCheckpoint() {
         backend.weights = () -> Optional.of("monday");
-        trainer(ENDLESS).run(leg(prepared(20), 20, 10), beat -> {});
+        trainer(ENDLESS).run(interval(prepared(20), 20, 10), beat -> {});
 
         backend.weights = () -> {
             throw new FlowCutException(ErrorType.MISSING_MODEL, "not here");
         };
         RoundState start = prepared(20);
         backend.weights = () -> Optional.of("monday");
-        trainer(ENDLESS).run(leg(start, 20, 20), beat -> {});
+        trainer(ENDLESS).run(interval(start, 20, 20), beat -> {});
 
         assertThat(backend.steps).hasValue(20);
     }
@@ -320,14 +322,15 @@ class LegTrainerTest {
     @Test
     void outOfMemoryItGoesOnFromItsCheckpointWithHalfTheBatchAndTheSameClips() {
         byte[] expected = undisturbed(40);
-        RoundState half =
-                trainer(ENDLESS).run(leg(prepared(40), 40, 20), heartbeat -> {}).state();
+        RoundState half = trainer(ENDLESS)
+                .run(interval(prepared(40), 40, 20), heartbeat -> {})
+                .state();
         backend.largestBatch = 0;
-        assertThatThrownBy(() -> trainer(ENDLESS).run(leg(half, 40, 40), heartbeat -> {}))
+        assertThatThrownBy(() -> trainer(ENDLESS).run(interval(half, 40, 40), heartbeat -> {}))
                 .hasMessage("not enough memory");
 
         backend.largestBatch = 1;
-        LegResult result = trainer(ENDLESS).run(leg(half, 40, 40), heartbeat -> {});
+        IntervalResult result = trainer(ENDLESS).run(interval(half, 40, 40), heartbeat -> {});
 
         assertThat(weights(result)).isEqualTo(expected);
         assertThat(curve(result.state()))
@@ -337,36 +340,38 @@ class LegTrainerTest {
 
     @Test
     void aLongerTrainingKeepsTheFilesThatItSharesWithAnotherOne() {
-        LegResult shorter = trainer(ENDLESS).run(leg(prepared(20), 20, 10), heartbeat -> {});
-        LegResult longer = trainer(ENDLESS).run(leg(prepared(30), 30, 10), heartbeat -> {});
+        IntervalResult shorter = trainer(ENDLESS).run(interval(prepared(20), 20, 10), heartbeat -> {});
+        IntervalResult longer = trainer(ENDLESS).run(interval(prepared(30), 30, 10), heartbeat -> {});
         assertThat(weights(longer)).isEqualTo(weights(shorter));
-        trainer(ENDLESS).run(leg(longer.state(), 30, 30), heartbeat -> {});
+        trainer(ENDLESS).run(interval(longer.state(), 30, 30), heartbeat -> {});
         assertThat(prepared(20).step()).isEqualTo(10);
-        assertThat(weights(trainer(ENDLESS).run(leg(shorter.state(), 20, 20), heartbeat -> {})))
+        assertThat(weights(trainer(ENDLESS).run(interval(shorter.state(), 20, 20), heartbeat -> {})))
                 .isEqualTo(undisturbed(20));
     }
 
     @Test
     void aRoundWhoseCheckpointHasLostAFileBeginsAgain() {
-        RoundState half =
-                trainer(ENDLESS).run(leg(prepared(20), 20, 10), heartbeat -> {}).state();
+        RoundState half = trainer(ENDLESS)
+                .run(interval(prepared(20), 20, 10), heartbeat -> {})
+                .state();
         store.delete(Checkpoints.read(store, half.checkpoint().orElseThrow())
                 .files()
                 .get(0)
                 .artifact());
         assertThat(prepared(20).step()).isZero();
-        assertThat(weights(trainer(ENDLESS).run(leg(prepared(20), 20, 20), heartbeat -> {})))
+        assertThat(weights(trainer(ENDLESS).run(interval(prepared(20), 20, 20), heartbeat -> {})))
                 .isEqualTo(undisturbed(20));
     }
 
     @Test
-    void theNextLegDoesNotTryTheBatchAgainThatDidNotFit() {
+    void theNextIntervalDoesNotTryTheBatchAgainThatDidNotFit() {
         backend.largestBatch = 1;
-        RoundState half =
-                trainer(ENDLESS).run(leg(prepared(40), 40, 20), heartbeat -> {}).state();
+        RoundState half = trainer(ENDLESS)
+                .run(interval(prepared(40), 40, 20), heartbeat -> {})
+                .state();
         backend.largestBatch = 2;
 
-        LegResult result = trainer(ENDLESS).run(leg(half, 40, 40), heartbeat -> {});
+        IntervalResult result = trainer(ENDLESS).run(interval(half, 40, 40), heartbeat -> {});
 
         assertThat(curve(result.state()))
                 .allSatisfy(point -> assertThat(point.values()).containsEntry("train/reducedBatch", 1.0));

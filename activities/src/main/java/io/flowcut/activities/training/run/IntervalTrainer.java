@@ -17,9 +17,9 @@ import io.flowcut.workflows.error.ErrorType;
 import io.flowcut.workflows.error.FlowCutException;
 import io.flowcut.workflows.training.RoundState;
 import io.flowcut.workflows.training.StepReport;
-import io.flowcut.workflows.training.TrainingActivities.LegHeartbeat;
-import io.flowcut.workflows.training.TrainingActivities.LegRequest;
-import io.flowcut.workflows.training.TrainingActivities.LegResult;
+import io.flowcut.workflows.training.TrainingActivities.IntervalHeartbeat;
+import io.flowcut.workflows.training.TrainingActivities.IntervalRequest;
+import io.flowcut.workflows.training.TrainingActivities.IntervalResult;
 import io.flowcut.workflows.training.TrainingActivities.RoundRequest;
 import io.flowcut.workflows.training.TrainingData;
 import java.time.Duration;
@@ -35,24 +35,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes steps of a training. The state of the session goes into the store every {@code training.checkpointSteps}, at the end
- * and when the leg is stopped; a killed process loses the steps since.
+ * and when the interval is stopped; a killed process loses the steps since.
  */
-public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength length) {
-    private static final Logger LOG = LoggerFactory.getLogger(LegTrainer.class);
+public record IntervalTrainer(ArtifactStore store, TrainingBackend backend, IntervalLength length) {
+    private static final Logger LOG = LoggerFactory.getLogger(IntervalTrainer.class);
 
     /**
-     * How long a leg of training is: long enough that opening the session costs little of it, short enough that the
+     * How long an interval of training is: long enough that opening the session costs little of it, short enough that the
      * workflow and MLflow hear of losses now and then.
      *
-     * @param first the first leg of a round ends after it, so that losses are seen soon
-     * @param shortest no other leg ends by itself before
-     * @param longest every leg ends at the first checkpoint after
-     * @param openings a leg lasts so many times what opening the session took
+     * @param first the first interval of a round ends after it, so that losses are seen soon
+     * @param shortest no other interval ends by itself before
+     * @param longest every interval ends at the first checkpoint after
+     * @param openings an interval lasts so many times what opening the session took
      */
-    public record LegLength(Duration first, Duration shortest, Duration longest, int openings) {
-        /** Opening the session takes at most one hundredth of a leg. */
-        public static final LegLength STANDARD =
-                new LegLength(Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofMinutes(10), 100);
+    public record IntervalLength(Duration first, Duration shortest, Duration longest, int openings) {
+        /** Opening the session takes at most one hundredth of an interval. */
+        public static final IntervalLength STANDARD =
+                new IntervalLength(Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofMinutes(10), 100);
     }
 
     /** The state of a round: that of its last checkpoint, where there is one, or its start. */
@@ -64,7 +64,8 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
             return checkpoints.latest().orElseGet(() -> checkpoints.begin(request.start()));
         } catch (FlowCutException e) {
             e.rethrowUnless(ErrorType.MISSING_MODEL);
-            // Only workers that train need the weights. The first leg finds the checkpoint, or names what is missing.
+            // Only workers that train need the weights. The first interval finds the checkpoint, or names what is
+            // missing.
             return request.start();
         }
     }
@@ -74,10 +75,10 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
     }
 
     /**
-     * @param progress is told of each step; throws a {@link StepStoppedException} when the leg shall end
+     * @param progress is told of each step; throws a {@link StepStoppedException} when the interval shall end
      * @throws StepStoppedException when this process shall not go on but another one will
      */
-    public LegResult run(LegRequest request, Consumer<LegHeartbeat> progress) {
+    public IntervalResult run(IntervalRequest request, Consumer<IntervalHeartbeat> progress) {
         TrainingConfig fitted = request.config();
         int reduced = request.from().report().map(StepReport::reducedBatch).orElse(0);
         while (reduced > 0 && fitted.loop().batch() > reduced) {
@@ -114,7 +115,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
     }
 
     /** @param fitted the settings of the request with a batch that may fit into memory; the checkpoints stay those of the request */
-    private LegResult run(LegRequest request, TrainingConfig fitted, Consumer<LegHeartbeat> progress) {
+    private IntervalResult run(IntervalRequest request, TrainingConfig fitted, Consumer<IntervalHeartbeat> progress) {
         Checkpoints checkpoints = checkpoints(request.data(), request.config(), request.from());
         // An attempt before this one may have come further.
         Optional<RoundState> further =
@@ -127,16 +128,16 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         try (ClipSource clips =
                         DataWait.during(() -> backend.clips(request.data().uri(), fitted));
                 TrainingSession session = backend.session(fitted, clips)) {
-            Leg leg = new Leg(
+            Interval interval = new Interval(
                     request, fitted.loop().batch(), checkpoints, clips, session, clock, further.orElse(request.from()));
-            Optional<String> trouble = leg.train(progress, System.nanoTime() - start);
-            boolean arrived = trouble.isEmpty() && leg.state.step() == request.until();
+            Optional<String> trouble = interval.train(progress, System.nanoTime() - start);
+            boolean arrived = trouble.isEmpty() && interval.state.step() == request.until();
             Optional<ArtifactRef> model = arrived ? Optional.of(export(session, request)) : Optional.empty();
-            return new LegResult(leg.state, model, trouble);
+            return new IntervalResult(interval.state, model, trouble);
         }
     }
 
-    private ArtifactRef export(TrainingSession session, LegRequest request) {
+    private ArtifactRef export(TrainingSession session, IntervalRequest request) {
         StoredFolder stored = new StoredFolder(store);
         return stored.put(stored.putFiles(folder -> {
             session.exportModel(folder);
@@ -144,8 +145,8 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         }));
     }
 
-    /** A leg at work, and what it has brought since the last checkpoint. */
-    private final class Leg {
+    /** An interval at work, and what it has brought since the last checkpoint. */
+    private final class Interval {
         /** The mean time of a step is mostly that of this share of the steps so far. It forgets the slow start, and steadies as the training goes on. */
         private static final double RECENT = 0.2;
 
@@ -164,8 +165,8 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         /** The state that is kept. */
         private RoundState state;
 
-        Leg(
-                LegRequest request,
+        Interval(
+                IntervalRequest request,
                 int batch,
                 Checkpoints checkpoints,
                 ClipSource clips,
@@ -183,7 +184,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
             report = from.report();
             from.checkpoint().ifPresent(this::restore);
             session.learningRateScale(from.rateScale());
-            // Metrics that came between two legs.
+            // Metrics that came between two intervals.
             from.last()
                     .filter(last -> last.hasMetrics() && last.step() > validated)
                     .ifPresent(last -> {
@@ -204,7 +205,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
         }
 
         /** Returns what was not finite, where something was. */
-        Optional<String> train(Consumer<LegHeartbeat> progress, long openingNanos) {
+        Optional<String> train(Consumer<IntervalHeartbeat> progress, long openingNanos) {
             long start = System.nanoTime();
             boolean first = session.step() == 0;
             long wanted = Math.max(length.shortest().toNanos(), openingNanos * length.openings());
@@ -220,7 +221,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
                     keep();
                 }
                 try {
-                    progress.accept(new LegHeartbeat(session.step(), state.checkpoint(), report));
+                    progress.accept(new IntervalHeartbeat(session.step(), state.checkpoint(), report));
                 } catch (StepStoppedException e) {
                     if (e.reason() != StepStoppedException.Reason.INTERRUPTED) {
                         keep();
@@ -268,7 +269,7 @@ public record LegTrainer(ArtifactStore store, TrainingBackend backend, LegLength
             }
         }
 
-        /** Those of earlier legs too, since a changed video is noticed only when it is read. */
+        /** Those of earlier intervals too, since a changed video is noticed only when it is read. */
         private List<String> unreadableVideos() {
             List<String> earlier = report.map(StepReport::unreadableVideos).orElse(List.of());
             return Stream.concat(earlier.stream(), clips.unreadableVideos().stream())

@@ -1,8 +1,8 @@
 package io.flowcut.worker.demo;
 
 /** A colour image that can be sampled between pixels: red, green and blue from 0 to 255, rows from the top. */
-record Picture(int width, int height, float[] values) {
-    Picture(int width, int height) {
+record FloatImage(int width, int height, float[] values) {
+    FloatImage(int width, int height) {
         this(width, height, new float[3 * width * height]);
     }
 

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import javax.imageio.ImageIO;
 
-/** Pictures by the JDK's own reader and writer: independent of the code under test. */
-public final class Pictures {
-    private Pictures() {}
+/** Images by the JDK's own reader and writer: independent of the code under test. */
+public final class TestImages {
+    private TestImages() {}
 
-    /** Reads a picture. */
+    /** Reads an image. */
     public static RgbImage read(Path file) {
         try {
             BufferedImage image = ImageIO.read(file.toFile());
@@ -33,18 +33,18 @@ public final class Pictures {
         }
     }
 
-    /** Writes a picture in the format that the file's name ends with; makes the folders above it. */
-    public static Path write(RgbImage picture, Path file) {
-        BufferedImage image = new BufferedImage(picture.width(), picture.height(), BufferedImage.TYPE_INT_RGB);
-        byte[] pixels = picture.pixels();
-        for (int i = 0; i < picture.width() * picture.height(); i++) {
+    /** Writes an image in the format that the file's name ends with; makes the folders above it. */
+    public static Path write(RgbImage image, Path file) {
+        BufferedImage buffered = new BufferedImage(image.width(), image.height(), BufferedImage.TYPE_INT_RGB);
+        byte[] pixels = image.pixels();
+        for (int i = 0; i < image.width() * image.height(); i++) {
             int rgb = (pixels[3 * i] & 0xff) << 16 | (pixels[3 * i + 1] & 0xff) << 8 | (pixels[3 * i + 2] & 0xff);
-            image.setRGB(i % picture.width(), i / picture.width(), rgb);
+            buffered.setRGB(i % image.width(), i / image.width(), rgb);
         }
-        return write(image, file);
+        return write(buffered, file);
     }
 
-    /** Writes a picture of any type in the format that the file's name ends with; makes the folders above it. */
+    /** Writes an image of any type in the format that the file's name ends with; makes the folders above it. */
     public static Path write(BufferedImage image, Path file) {
         String name = file.getFileName().toString();
         try {
@@ -58,7 +58,7 @@ public final class Pictures {
         return file;
     }
 
-    /** A smooth, textured picture that moves by (dx, dy) pixels a frame. */
+    /** A smooth, textured image that moves by (dx, dy) pixels a frame. */
     public static RgbImage moving(int width, int height, int frame, double dx, double dy) {
         byte[] pixels = new byte[3 * width * height];
         double[] red = new double[width];
