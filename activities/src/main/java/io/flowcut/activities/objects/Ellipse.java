@@ -44,6 +44,10 @@ public record Ellipse(double x, double y, double major, double minor, double cos
 
     /** Of a mask that is not empty, whose pixels are squares: the first one has its centre at (0.5, 0.5). */
     public static Ellipse of(Rle mask) {
+        return mask.ellipse();
+    }
+
+    static Ellipse fitted(Rle mask) {
         Moments sums = new Moments();
         mask.forEachColumnRun((x, top, length) -> {
             sums.add(x + 0.5, top + length / 2.0, length);

@@ -49,6 +49,9 @@ public final class Rle {
     /** Found when it is first asked for. Threads that race find the same. */
     private @Nullable Box box;
 
+    /** Found like the box. The tracker asks for it again at each crossing of two objects. */
+    private @Nullable Ellipse ellipse;
+
     private Rle(int width, int height, int[] runs) {
         this.width = width;
         this.height = height;
@@ -409,6 +412,15 @@ public final class Rle {
         if (known == null) {
             known = area == 0 ? new Box(0, 0, 0, 0) : findBox();
             box = known;
+        }
+        return known;
+    }
+
+    Ellipse ellipse() {
+        Ellipse known = ellipse;
+        if (known == null) {
+            known = Ellipse.fitted(this);
+            ellipse = known;
         }
         return known;
     }

@@ -1,6 +1,7 @@
 package io.flowcut.activities.track;
 
 import io.flowcut.activities.base.storage.ComputedList;
+import io.flowcut.activities.base.storage.Parallel;
 import io.flowcut.activities.objects.FrameObject;
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Identity;
@@ -16,6 +17,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Training segments by temporal mask matching (FlowCut, arXiv 2505.13174, section 3.2): every two frames at most
@@ -23,6 +26,11 @@ import java.util.function.Consumer;
  * can still reach are kept.
  */
 public final class SegmentBuilder {
+    /** The frames whose segments one thread builds at a time, and the memory of their masks in a crowd. */
+    private static final int BLOCK = 32;
+
+    private static final long BLOCK_BYTES = 4 << 20;
+
     private final int maxGap;
     private final Consumer<Segment> sink;
     private final MaskMatcher matcher;
@@ -37,24 +45,47 @@ public final class SegmentBuilder {
         matcher = new MaskMatcher(config.minIou());
     }
 
-    /** Builds the segments of tracks, within the shots that begin at some frames. Only the frames of the view are in one. */
+    /**
+     * Builds the segments of tracks on all cores, within the shots that begin at some frames. Only the frames of the view are in one.
+     *
+     * @param sink is called by this thread, in the order of the segments' last frames
+     */
     public static void build(
             VideoTracks video, View view, List<Integer> shots, MatchingConfig config, Consumer<Segment> sink) {
-        SegmentBuilder builder = new SegmentBuilder(config, segment -> sink.accept(view.renumbered(segment)));
         MasksByFrame<Track> masks = new MasksByFrame<>(video.tracks(), Track::masks);
         Set<Integer> cuts = new HashSet<>(shots);
-        for (int distinct = 0; distinct < view.frames(); distinct++) {
-            if (cuts.contains(view.start(distinct))) {
-                builder.cut();
+        Function<Integer, List<Segment>> ofBlock = first -> {
+            List<Segment> segments = new ArrayList<>();
+            SegmentBuilder builder = new SegmentBuilder(config, segments::add);
+            int end = Math.min(view.frames(), first + BLOCK);
+            for (int frame = Math.max(0, first - config.maxGap()); frame < end; frame++) {
+                if (cuts.contains(view.start(frame))) {
+                    builder.cut();
+                }
+                FrameObjects seen =
+                        new FrameObjects(frame, video.width(), video.height(), objects(masks.at(view.place(frame))));
+                if (frame < first) {
+                    builder.remember(seen);
+                } else {
+                    builder.pair(seen);
+                }
             }
-            List<FrameObject> objects = new ArrayList<>();
-            for (MasksByFrame.Seen<Track> seen : masks.at(view.place(distinct))) {
-                Track track = seen.track();
-                Identity identity = new Identity(0, track.id(), true);
-                objects.add(new FrameObject(seen.pixels(), track.score()).with(identity, track.className(), null));
-            }
-            builder.pair(new FrameObjects(distinct, video.width(), video.height(), objects));
+            return segments;
+        };
+        IntStream.range(0, Math.ceilDiv(view.frames(), BLOCK))
+                .mapToObj(block -> block * BLOCK)
+                .gather(Parallel.mapOnAllCores(BLOCK_BYTES, ofBlock))
+                .forEach(segments -> segments.forEach(segment -> sink.accept(view.renumbered(segment))));
+    }
+
+    private static List<FrameObject> objects(List<MasksByFrame.Seen<Track>> masks) {
+        List<FrameObject> objects = new ArrayList<>();
+        for (MasksByFrame.Seen<Track> seen : masks) {
+            Track track = seen.track();
+            Identity identity = new Identity(0, track.id(), true);
+            objects.add(new FrameObject(seen.pixels(), track.score()).with(identity, track.className(), null));
         }
+        return objects;
     }
 
     /** Takes the next frame of the video. Identities do not count here: masks are matched as in the paper, on which workers of all releases agree. */
@@ -73,6 +104,10 @@ public final class SegmentBuilder {
                 sink.accept(new Segment(List.of(earlier.frame(), masks.frame()), objects));
             }
         }
+        remember(masks);
+    }
+
+    private void remember(FrameObjects masks) {
         window.addFirst(masks);
         if (window.size() > maxGap) {
             window.removeLast();

@@ -199,7 +199,7 @@ record TrackletLinker(
         }
     }
 
-    /** How surely two tracklets are one object, in [0, 1]. */
+    /** How surely two tracklets are one object, in [0, 1]; 0 if it is too unlikely for a link. */
     private double likeness(Described earlier, Described later) {
         int start = later.whole.firstKey();
         Integer last = earlier.whole.lowerKey(start);
@@ -230,11 +230,11 @@ record TrackletLinker(
             spread = Math.max(spread, Math.min(roaming, LEAP * own * Math.pow(gap, 0.25)));
         }
         double miss = distance / spread;
-        return gap > longest
-                ? 0
-                : Math.pow(colour, COLOUR_POWER)
-                        * Math.pow(size, SIZE_POWER)
-                        * Math.exp(-0.5 * miss * miss - gap / longestGap());
+        double likeness = Math.pow(colour, COLOUR_POWER)
+                * Math.pow(size, SIZE_POWER)
+                * Math.exp(-0.5 * miss * miss - gap / longestGap());
+        // The last test reads all sightings, so it is left to the few pairs that could be linked.
+        return gap > longest || likeness < leastLikeness() || haveDetectionsInOneFrame(earlier, later) ? 0 : likeness;
     }
 
     private boolean areSeenTogether(Described earlier, Described later) {
@@ -245,12 +245,16 @@ record TrackletLinker(
             // Two tracklets take turns in one object when its appearance flickers.
             return meanwhile.stream().filter(later.whole::containsKey).count() > rules.handover();
         }
-        // Two detections of one frame are never united, however small one of them is.
-        return !meanwhile.isEmpty()
-                || (rules.detections()
-                        && !Collections.disjoint(
-                                earlier.tracklet.sightings().keySet(),
-                                later.tracklet.sightings().keySet()));
+        return !meanwhile.isEmpty();
+    }
+
+    /** Two detections of one frame are never united, however small one of them is. */
+    private boolean haveDetectionsInOneFrame(Described earlier, Described later) {
+        return rules.detections()
+                && rules.handover() == 0
+                && !Collections.disjoint(
+                        earlier.tracklet.sightings().keySet(),
+                        later.tracklet.sightings().keySet());
     }
 
     private static boolean isAtBorder(Sighting sighting) {

@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flowcut.activities.objects.FrameObjects;
 import io.flowcut.activities.objects.Segment;
+import io.flowcut.activities.objects.Track;
+import io.flowcut.activities.objects.TrackMask;
+import io.flowcut.activities.video.View;
 import io.flowcut.workflows.config.MatchingConfig;
+import io.flowcut.workflows.video.Box;
+import io.flowcut.workflows.video.LabelledFrames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SegmentBuilderTest {
@@ -58,6 +64,48 @@ class SegmentBuilderTest {
         builder.add(Scene.frame(0));
         FrameObjects later = Scene.frame(2);
         assertThatThrownBy(() -> builder.add(later)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void tracksGiveTheSameSegmentsOnAllCoresAsFrameByFrame() {
+        int frames = 100;
+        int[] all = IntStream.range(0, frames).toArray();
+        View view = new View(
+                all,
+                new View.Layout(
+                        all,
+                        LabelledFrames.all(frames),
+                        Scene.WIDTH,
+                        Scene.HEIGHT,
+                        new Box(0, 0, Scene.WIDTH, Scene.HEIGHT),
+                        null,
+                        List.of(),
+                        false));
+        Track track = new Track(
+                1,
+                0.8,
+                IntStream.of(all)
+                        .mapToObj(t -> new TrackMask(t, Scene.box(t / 2, 20), 0.8))
+                        .toList(),
+                null);
+        List<Integer> shots = List.of(0, 30, 64);
+        SegmentBuilder builder = new SegmentBuilder(MatchingConfig.DEFAULT, segments::add);
+        for (TrackMask mask : track.masks()) {
+            if (shots.contains(mask.frame())) {
+                builder.cut();
+            }
+            builder.add(Scene.frame(mask.frame(), mask.mask()));
+        }
+        List<Segment> parallel = new ArrayList<>();
+
+        SegmentBuilder.build(
+                new VideoTracks("v", frames, Scene.WIDTH, Scene.HEIGHT, List.of(track)),
+                view,
+                shots,
+                MatchingConfig.DEFAULT,
+                parallel::add);
+
+        assertThat(parallel).hasSizeGreaterThan(3 * frames).isEqualTo(segments);
     }
 
     private void run(MatchingConfig config, int step, int frames) {
