@@ -187,19 +187,23 @@ def type_into(shell: subprocess.Popen[str], *lines: str) -> str:
 
 
 def main_tutorial(runs: Runs) -> Iterator[str]:
-    """Types the commands of docs/tutorial.md, and gives their output too. It needs temporal and S3PROXY_JAR."""
+    """Types the commands of docs/tutorial.md, and gives their output too.
+
+    It needs temporal, S3PROXY_JAR, and FLOWCUT_DETECTORS_PYTHON with Ultralytics.
+    """
     installed("temporal")
     if any(map(listens, (5000, 7233, 8233, 9000))):
         sys.exit("the tutorial needs the ports 5000, 7233, 8233 and 9000")
     blocks = runpy.run_path(str(ROOT / "tools/docs/run_commands.py"))["blocks"](ROOT / "docs/tutorial.md")
-    sample, select, label, _, export, train, predict, _, s3, services, kill, again, stop = (b.commands for b in blocks)
+    run = [block.commands for block in blocks if block.wanted]
+    sample, select, label, train, compare, again, services, label_in_s3, kill, champion, stop = run
     os.environ.update(MLFLOW_DISABLE_TELEMETRY="true", MLFLOW_SERVER_ENABLE_JOB_EXECUTION="false")
     images = runs.out / "images"
     with tempfile.TemporaryDirectory() as work, server("bash", "-e") as shell:
         Path(work, "flowcut").symlink_to(FLOWCUT)
         Path(work, "serving").symlink_to(sys.prefix)
         Path(work, "s3proxy.jar").symlink_to(os.environ["S3PROXY_JAR"])
-        Path(work, "s3proxy.properties").write_text("\n".join(s3))
+        Path(work, "yolo-env").symlink_to(Path(os.environ["FLOWCUT_DETECTORS_PYTHON"]).parents[1])
         out = Path(work, "out/cages")
         yield type_into(shell, f"cd '{work}'", *sample, *select, *label)
         with server(FLOWCUT, "review", out / "labels", "--serve") as process, browser(1360, 560) as page:
@@ -207,11 +211,12 @@ def main_tutorial(runs: Runs) -> Iterator[str]:
             page.get(process.stdout.readline().strip())
             page.find_element(By.CSS_SELECTOR, ".tile img")
             yield save(page, images / "tutorial-review.jpg")
-        yield type_into(shell, *export, *train, *predict)
-        Image.open(out / "predicted/labels.png").convert("RGB").save(images / "tutorial-predicted.jpg", quality=80)
-        yield type_into(shell, *services, *kill)
+        yield type_into(shell, *train, *compare, *again)
+        predicted = next(out.glob("comparison/predicted-*/labels.png"))
+        Image.open(predicted).convert("RGB").save(images / "tutorial-predicted.jpg", quality=80)
+        yield type_into(shell, *services, *label_in_s3)
         with browser(1400, 860) as page:
-            job = quote(type_into(shell, "echo $job").strip(), safe="")
+            job = quote(Path(work, "cluster/s3/lab/labels/.flowcut/job").read_text().strip(), safe="")
             page.get(f"http://127.0.0.1:8233/namespaces/default/workflows/{job}")
             show_timeline(page, "Write annotations.json")
             yield save(page, images / "temporal-finished.png")
@@ -219,12 +224,12 @@ def main_tutorial(runs: Runs) -> Iterator[str]:
             page.get("http://127.0.0.1:5000/#/experiments/1/runs")
             page.find_element(By.PARTIAL_LINK_TEXT, "label labels").click()
             yield save(page, images / "mlflow-labelling.png")
-            yield type_into(shell, *again)
+            yield type_into(shell, *kill)
             page.get("http://127.0.0.1:5000/#/experiments/1/runs")
             page.refresh()
             page.find_element(By.PARTIAL_LINK_TEXT, "train ").click()
             yield save(page, images / "mlflow-training.png")
-        yield type_into(shell, *stop)
+        yield type_into(shell, *champion, *stop)
 
 
 def show_timeline(page: webdriver.Chrome, last_step: str) -> None:

@@ -17,7 +17,7 @@ settings keep it to some minutes; the commands themselves are not changed. --lis
 it runs; --only PAGE runs the blocks of one page, after those of README.md and of the pages that it builds on.
 
 FLOWCUT_REFERENCE_PYTHON (a Python with OpenCV, for the videos), FLOWCUT_READERS_PYTHON (with pandas), TORCH_PYTHON (for the
-networks), TEMPORAL_CLI (Temporal's server), MLFLOW_BIN and S3PROXY_JAR are needed.
+networks), FLOWCUT_DETECTORS_PYTHON (with Ultralytics), TEMPORAL_CLI (Temporal's server), MLFLOW_BIN and S3PROXY_JAR are needed.
 """
 
 import dataclasses
@@ -41,7 +41,7 @@ PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md",
          ROOT / "helm/flowcut/README.md", ROOT / "tools/README.md"]
 MARK = re.compile(r"<!-- (?:run(?: (?:(?P<first>\d+)-)?(?P<last>\d+))?(?P<services> with services)?|(?P<continues>run in the same shell)|not run: (?P<why>.+)|file (?P<file>[\w./]+)) -->$")
 COMMAND = re.compile(r"(\./|flowcut |helm |python|curl |export |[A-Z_]+=\S+ (\./)?flowcut|cd |worker/|tools/|activities/|torch/|sdk/|analysis/|\w+=|skopeo |osv-scanner |git |for |docker |java |echo |kubectl |temporal |sudo |mkdir |mv |kill |yolo )")
-SECONDS = 600
+SECONDS = 1800
 # The pages that use what another one than README.md leaves: SAM, and labels in S3.
 BUILDS_ON = {"docs/models.md": "docs/detectors.md", "docs/prompts.md": "docs/detectors.md", "docs/mlflow.md": "docs/cluster.md"}
 # Java hashes and decrypts large models quickly only with its optimising compiler.
@@ -175,6 +175,7 @@ def prepare(folder):
     (folder / "torch").symlink_to(pathlib.Path(os.environ["TORCH_PYTHON"]).parent.parent)
     (folder / "serving").symlink_to(pathlib.Path(os.environ["MLFLOW_BIN"]).parent.parent)
     (folder / "s3proxy.jar").symlink_to(os.environ["S3PROXY_JAR"])
+    (folder / "yolo-env").symlink_to(pathlib.Path(os.environ["FLOWCUT_DETECTORS_PYTHON"]).parent.parent)
     (folder / "venv").symlink_to(pathlib.Path(os.environ["FLOWCUT_REFERENCE_PYTHON"]).parent.parent)
     (folder / "analysis").symlink_to(pathlib.Path(os.environ["FLOWCUT_READERS_PYTHON"]).parent.parent)
     subprocess.run([os.environ["FLOWCUT_REFERENCE_PYTHON"], "-c", ANIMALS, folder / "mice.mp4"], check=True)
@@ -301,6 +302,9 @@ def run_page(page, folder, environment, services):
     if page.name in WITH_LARGE_MODELS:
         options = environment["FLOWCUT_JAVA_OPTS"].replace("-XX:TieredStopAtLevel=1", "")
         environment = {**environment, "FLOWCUT_JAVA_OPTS": options}
+    if page.name == "tutorial.md":
+        # A trainer refuses the settings of FlowCut's own models.
+        environment = {name: value for name, value in environment.items() if not name.startswith("FLOWCUT_TRAINING_")}
     for block in scripts(page):
         if block.file:
             (folder / block.file).parent.mkdir(parents=True, exist_ok=True)
