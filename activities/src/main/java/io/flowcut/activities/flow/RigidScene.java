@@ -32,7 +32,7 @@ public final class RigidScene {
 
     private static final int REFITS = 5;
 
-    /** Still points that the matrix was not fitted to err by this factor more than those that it was. */
+    /** Still points outside the fit err more than those in it. This factor was chosen on the benchmarks' clips. */
     private static final double OUTSIDE_THE_FIT = 1.4;
 
     /** The flow errs by this share of a point's parallax, since it is smoothed across the edges of near things. */

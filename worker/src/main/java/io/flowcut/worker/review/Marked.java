@@ -103,7 +103,7 @@ record Marked(
 
     /**
      * Refuses an edit that changes the masks of a track for which an object waits. The person made it on masks that are about to be replaced, so
-     * nobody can tell whether it is meant for the new ones: a swap may undo the very fault that the fix removes.
+     * nobody can tell whether it is meant for the new ones: a swap may undo the very fault that the correction removes.
      *
      * @throws Conflict that says what to do
      */

@@ -149,6 +149,14 @@ class CompareTest {
                         ".*\"video_id\":\"(\\w+)\".*\"split\":\"(\\w+)\",\"group\":\"(\\w+)\".*", "$1 $2 $3"))
                 .containsExactly("v0 train yard", "v2 val yard");
 
+        for (String format : List.of("yolo", "coco")) {
+            Outputs.run(List.of("export", truth.toString(), "--format", format, "--out=" + folder.resolve(format)));
+            assertThat(FileTree.files(folder.resolve(format + "/images")))
+                    .as(format)
+                    .hasSize(24)
+                    .noneMatch(image -> image.getFileName().toString().startsWith("v1_"));
+        }
+
         Object[] compare = {"compare", truth, model("no-cars", "(1,)"), "--gt", truth, "--out", folder.resolve("out")};
         JsonNode first = run(compare).json();
         assertThat(first.at("/verdict/0").asText())

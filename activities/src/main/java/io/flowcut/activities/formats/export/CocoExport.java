@@ -73,17 +73,18 @@ final class CocoExport {
         ExportSplit split = all.isAssembled()
                 ? ExportSplit.given(export)
                 : ExportSplit.chosen(export, images, all::framesWithObjects);
-        BiFunction<LabelledVideo, Integer, String> splitOf =
-                (video, frame) -> split.of(video, frame).orElse(ExportSplit.GAP);
+        BiFunction<LabelledVideo, Integer, Optional<String>> splitOf = (video, frame) -> split.leavesOut(video)
+                ? Optional.empty()
+                : split.of(video, frame).or(() -> Optional.of(ExportSplit.GAP));
         FlatNames names = new FlatNames();
         long objects = images.write(
                 pipeline,
                 folder,
-                (video, frame, file) -> Optional.of(
-                        "images/" + splitOf.apply(video, frame) + "/" + names.claim(video, file) + ending(file)));
+                (video, frame, file) -> splitOf.apply(video, frame)
+                        .map(name -> "images/" + name + "/" + names.claim(video, file) + ending(file)));
         export.noteDoubtfulMasks();
         for (String name : List.of(Split.TRAIN, Split.VAL, ExportSplit.GAP)) {
-            LabelledDataset part = DatasetPart.ofFrames(all, splitOf.andThen(name::equals)::apply);
+            LabelledDataset part = DatasetPart.ofFrames(all, splitOf.andThen(Optional.of(name)::equals)::apply);
             if (part.videos().isEmpty()) {
                 continue;
             }

@@ -391,6 +391,7 @@ public final class DatasetImages {
         for (LabelledVideo video : dataset.videos()) {
             List<String> names = dataset.frameNames(video);
             SeenObjects seen = new SeenObjects(dataset, video);
+            boolean written = false;
             try (Frames frames = open(video)) {
                 for (int frame : dataset.labelledFrames(video)) {
                     Optional<String> file = places.of(video, frame, names.get(frame));
@@ -400,9 +401,10 @@ public final class DatasetImages {
                     }
                     Supplier<RgbImage> image = frames.read(frame);
                     pipeline.add(video, () -> write(output, file.get(), seen.painted(image.get(), frame)));
+                    written = true;
                 }
             }
-            objects += seen.count();
+            objects += written ? seen.count() : 0;
         }
         return objects;
     }

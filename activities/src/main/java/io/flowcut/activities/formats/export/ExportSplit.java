@@ -47,6 +47,11 @@ final class ExportSplit {
         return placements.get(video.index()).of(frame);
     }
 
+    /** Whether a video is in no split at all, as a test video is. */
+    boolean leavesOut(LabelledVideo video) {
+        return placements.get(video.index()).equals(Placement.LEFT_OUT);
+    }
+
     /** Whether an export has any of the validation videos of an assembled dataset. */
     static boolean isGiven(Export export) {
         return export.dataset().videos().stream().anyMatch(export.dataset()::validates);

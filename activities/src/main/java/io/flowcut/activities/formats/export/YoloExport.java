@@ -81,7 +81,11 @@ final class YoloExport {
                 : ExportSplit.chosen(export, images, this::framesWithObjects);
         long objects = 0;
         for (LabelledVideo video : dataset.videos()) {
-            objects += writeVideo(video, classes, split);
+            if (split.leavesOut(video)) {
+                IntStream.of(dataset.labelledFrames(video)).forEach(_ -> pipeline.skip());
+            } else {
+                objects += writeVideo(video, classes, split);
+            }
         }
         if (leftOut > 0) {
             String frames = Markdown.count(leftOut, "frame")
